@@ -5,9 +5,8 @@ SWIFT ?= swift
 SEEDS ?= 1..100000
 SIM_SEEDS ?= 1..2000
 TIME ?= 60
-# The two optimized builds differ only in the settings of Gala's own targets, so they share the dependencies.
-SWIFT_RELEASE = SWIFT='$(SWIFT)' Plugins/Compiler/release.sh static
-SWIFT_TESTING = SWIFT='$(SWIFT)' Plugins/Compiler/release.sh testing
+# The one optimized build: `run`, `test` and `package` share it.
+SWIFT_RELEASE = SWIFT='$(SWIFT)' Plugins/Compiler/release.sh
 TRIAL = Tests/EndToEnd/run.py
 # For `make check`: after a small change, most of the time goes to linking the test executable.
 CHECK_FLAGS = -debug-info-format none -Xswiftc -use-ld=lld
@@ -22,7 +21,8 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 
 .DEFAULT_GOAL := help
 .PHONY: help packages python lint reference programs check mutations-apply run stop clean-data local-cluster \
-	demo demo-failover package test smoke releases deployment nightly trial conformance pages-pictures pages-programs \
+	demo demo-failover package test test-programs server-tests router-tests computing-tests smoke releases \
+	deployment nightly trial conformance pages-pictures pages-programs \
 	harness explore sim mutants crash chaos chaos-all chaos-programs chaos-packages fuzz example papers
 
 # Lists the targets that are described with `##`.
@@ -47,6 +47,7 @@ lint: python ## check formats, types, translations, templates and the manual
 	sh Tests/Lint/core-purity.sh
 	sh Tests/Lint/numbers-once.sh
 	sh Tests/Lint/python.sh
+	python3 Tests/Lint/safeguards.py
 	python3 Tests/Lint/translations.py
 	python3 Tests/Lint/glossary.py
 	@command -v tidy >/dev/null || $(MAKE) --no-print-directory packages MORE_PACKAGES=tidy
@@ -60,14 +61,15 @@ reference: python ## regenerate the pages in docs/reference
 	@WRITE_REFERENCE=1 $(MAKE) --no-print-directory check FILTER=APITests.ReferenceTests
 
 programs: packages ## build gala and galactl into .build/release
+	@[ -x .build/release/gala ] || echo "The first build is long: about 25 minutes on two slow cores. Later ones compile only what changed."
 	$(SWIFT_RELEASE) build --target Programs
 
 check: MORE_PACKAGES = $(TEST_PACKAGES)
 check: packages ## build incrementally and run some tests: FILTER=TicketSale
 	@[ -n "$(FILTER)" ] || { echo "FILTER must be a regular expression for the tests to run: make check FILTER=TicketSale" >&2; exit 2; }
 	@# SwiftPM plans the whole build again if the environment changes, so it must not see these variables.
-	@env -u FILTER -u WRITE_REFERENCE -u MAKELEVEL -u MFLAGS -u MAKEFLAGS -u MAKEOVERRIDES \
-		$(SWIFT) build $(CHECK_FLAGS) --product galaPackageTests
+	@env -u FILTER -u WRITE_REFERENCE -u GALA_REWRITE_SCRIPTS -u MAKELEVEL -u MFLAGS -u MAKEFLAGS \
+		-u MAKEOVERRIDES $(SWIFT) build $(CHECK_FLAGS) --product galaPackageTests
 	@.build/debug/galaPackageTests.xctest --testing-library swift-testing --filter '$(value FILTER)' || { status=$$?; \
 		[ $$status != 69 ] || echo 'No test matches FILTER=$(FILTER)' >&2; exit $$status; }
 
@@ -100,31 +102,29 @@ package: programs ## build the Debian package, .build/package/gala.deb
 	cluster/package/build.sh --programs .build/release --checkouts .build/checkouts \
 		--manual .build/manual/debug/generate-manual --output .build/package $(if $(VERSION),--version $(VERSION))
 
-# These are CPU-bound. They run separately, so that tests with servers do not miss their deadlines.
-COMPUTING_TESTS = ^(RaftTests|KVStoreTests|SimulationTests|DomainTests|DomainSimulationTests|TransactionExplorerTests)\.
-# The API's suites with servers and short time limits run with the other packages' servers.
-SERVER_SUITES = Direct|Live|Proxied|Feed|ServerCertificate|FastPathEquivalence
-# These compute more, but also have a test that listens on a port.
-MIXED_SUITES = AnalyticsRoute|BackupRoute|DispatchJourney|KeyValue|MatchingRoute|MembershipGuard|OrderRoute|PositionRoute|SupportPrivacy
-# A filter also sees a suite's own id, which has no slash, and then selects the whole suite.
-MIXED_TESTS = ^APITests\.($(MIXED_SUITES))[A-Za-z]*Tests(/|$$)
-# All others of the API are CPU-bound.
-ROUTER_TESTS = ^APITests\.(?!($(SERVER_SUITES)|$(MIXED_SUITES))[A-Za-z]*Tests(/|$$))
-# All at once, they take 14 GB and starve each other until pages' reads time out.
-ROUTER_WIDTH = SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=16
-
 test: MORE_PACKAGES = $(TEST_PACKAGES)
-test: packages lint mutations-apply local-cluster ## lint, build, and run everything that CI runs
-	@mkdir -p .build
-	@set -o pipefail; { $(SWIFT_TESTING) build --build-tests && { \
-		failed=0; \
-		$(SWIFT_TESTING) test --skip-build --skip '$(COMPUTING_TESTS)|$(ROUTER_TESTS)|$(MIXED_TESTS)' || failed=1; \
-		$(SWIFT_TESTING) test --skip-build --filter '$(MIXED_TESTS)' || failed=1; \
-		$(ROUTER_WIDTH) $(SWIFT_TESTING) test --skip-build --filter '$(ROUTER_TESTS)' || failed=1; \
-		$(SWIFT_TESTING) test --skip-build --filter '$(COMPUTING_TESTS)' || failed=1; \
-		exit $$failed; }; } 2>&1 | tee .build/test.log || { \
-		echo "Failures:"; grep -aE '✘|recorded an issue|error: ' .build/test.log | cut -c1-500 | tail -n 60; exit 1; }
-	@$(MAKE) --no-print-directory releases deployment smoke
+test: packages ## lint, build, and run everything that CI runs
+	@MAKE='$(MAKE)' Tests/phases.sh lint mutations-apply local-cluster programs test-programs \
+		server-tests router-tests computing-tests releases deployment smoke
+
+test-programs: # build only what `make test` runs, on top of the programs
+	$(SWIFT_RELEASE) build --product galaPackageTests
+	$(SWIFT_RELEASE) build --product release-f683285-library
+
+# Tests with servers run apart from the CPU-bound ones, so that they do not miss their deadlines.
+SWIFT_TESTS = .build/release/galaPackageTests.xctest --testing-library swift-testing
+ROUTER_TESTS = ^API(?!Server)[A-Za-z]*Tests\.
+COMPUTING_TESTS = ^(Raft|KVStore|Simulation|Domain|DomainSimulation|TransactionExplorer)Tests\.
+
+server-tests:
+	$(SWIFT_TESTS) --skip '$(ROUTER_TESTS)|$(COMPUTING_TESTS)'
+
+# Each of these holds a whole site in memory. Started all at once, they starve each other until pages' reads time out.
+router-tests:
+	SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=16 $(SWIFT_TESTS) --filter '$(ROUTER_TESTS)'
+
+computing-tests:
+	$(SWIFT_TESTS) --filter '$(COMPUTING_TESTS)'
 
 smoke: python # run the main journeys on real nodes, with the programs that were built last
 	$(TRIAL) smoke $(OPTIONS)
@@ -167,7 +167,7 @@ harness: packages # run randomized Raft clusters for SEEDS (default 1..100000)
 	$(SWIFT_RELEASE) run raft-harness --seeds $(SEEDS)
 
 explore: packages # model-check the transaction protocol in small configurations
-	$(SWIFT_TESTING) build --product transaction-explorer
+	$(SWIFT_RELEASE) build --product transaction-explorer
 	.build/release/transaction-explorer run all
 
 sim: packages ## simulate clusters under faults: SIM_SEEDS=1..100

@@ -115,69 +115,73 @@ let domain: [Target] = [
     .module("IDGen", ["DomainCore", "KVStore"]),
     .module("ChildProcesses", ["CSpawn"]),
     .module("MailParsing", ["CGMime", "CLibXML", .nio("Posix")]),
-    .module("Outbound", ["CCurl", "Domain", .crypto, .locks, .nio("Posix")]),
+    .module("Outbound", ["CCurl", "DomainPayments", .crypto, .locks, .nio("Posix")]),
     .module("PaymentSandbox", []),
     .module("PDF", ["CPango", "DomainCalendar", "DomainCore", .locks, .nio("Posix")]),
 ]
 
+/// The web layer. Each feature has its routes, pages and templates, and names the features and capabilities below it.
 let api: [Target] = [
     .module(
         "APIKit",
         in: "Sources/API/Kit",
         [
-            "COpenSSL", "CZlib", "Domain", "KVStore",
+            "COpenSSL", "CZlib", "DomainAccounts", "DomainConfiguration",
             .httpTypes, .hummingbird(), .jwt, .lifecycle, .locks, .logging, .nio("Core"), .nio("HTTP1"), .nio("Posix"),
             .nioExtras("HTTPTypes"),
         ],
         plugins: ["EmbedPageFiles"]
     ),
-    .module(
-        "APIRoutes",
-        in: "Sources/API/Routes",
-        [
-            "APIKit", "BackupFormat", "CArchive", "ChildProcesses", "CLibXML", "COpenSSL", "CQREncode", "Domain",
-            "KVStore", "MailParsing", "PDF",
-            .httpTypes, .hummingbird(), .lifecycle, .locks, .logging, .nio("Core"), .nio("HTTP1"), .nio("Posix"),
-        ]
+    .web(
+        "Platform",
+        on: ["Kit"],
+        uses: ["Attachments", "Charities", "Guests"],
+        ["ChildProcesses", "CQREncode", "PDF"]
     ),
-    .module(
-        "APIPages",
-        in: "Sources/API/Pages",
-        [
-            "APIKit", "APIRoutes", "CCmark", "Domain", "KVStore",
-            .httpTypes, .hummingbird(), .lifecycle, .mustache, .nio("Core"),
-        ],
-        plugins: ["EmbedPageFiles"]
-    ),
+    .web("Documentation", on: ["Platform"]),
+    .web("Store", on: ["Platform"], uses: ["Backup"], ["BackupFormat"]),
+    .web("Positions", on: ["Platform"], uses: ["Positions"]),
+    .web("Spreadsheets", on: ["Platform"], uses: ["Commitments", "Queries"], ["CArchive", "CLibXML"]),
+    .pages("Frame", on: ["Platform"], [.mustache]),
+    .pages("Giving", on: ["Frame"], uses: ["Commitments", "Dispatch", "Documents"], ["CCmark"]),
+    .pages("Tickets", on: ["Giving"], uses: ["Queries"]),
+    .pages("Accounts", on: ["Giving"], uses: ["PersonalData"]),
+    .pages("Books", on: ["Giving", "Spreadsheets"]),
+    .pages("Organizers", on: ["Accounts", "Books", "Tickets"], uses: ["Analytics"]),
+    .pages("Office", on: ["Frame"], uses: ["Meetings", "Reports", "Support"], ["MailParsing"]),
+    .pages("Dispatch", on: ["Giving", "Positions"]),
+    .pages("Console", on: ["Giving", "Office", "Store"]),
+    .web("FastPath", on: ["Giving", "Positions", "Store"]),
     .module(
         "API",
         in: "Sources/API/API",
         [
-            "APIKit", "APIPages", "APIRoutes", "Domain", "KVStore",
-            .httpTypes, .hummingbird(), .hummingbird("Core"), .hummingbird("TLS"), .lifecycle, .locks, .logging,
-            .nio("Core"), .nio("HTTP1"), .nioExtras("HTTPTypes"), .nioExtras("HTTPTypesHTTP1"), .nioSSL,
+            "APIConsole", "APIDispatch", "APIDocumentation", "APIFastPath", "APIOrganizers", "Domain",
+            .hummingbird("Core"), .hummingbird("TLS"), .nioExtras("HTTPTypesHTTP1"), .nioSSL,
         ]
     ),
     .plugin(name: "EmbedPageFiles", capability: .buildTool(), exclude: ["embed.sh"]),
 ]
 
+/// The executables hold only their entry points: SwiftPM would pass their linker flags on to the tests.
 let programs: [Target] = [
-    .program(
-        "gala",
-        [
-            "API", "BuildInfo", "Domain", "GalaCertificates", "GalaNode", "IDGen", "KVStore", "Outbound",
-            "PaymentSandbox", "Raft",
-            .argumentParser, .httpTypes, .hummingbird(), .lifecycle, .locks, .logging, .nio("Core"), .nio("Posix"),
-            .unixSignals,
-        ]
+    .module(
+        "GalaServer",
+        in: "Sources/Server",
+        ["API", "BuildInfo", "GalaNode", "IDGen", "Outbound", "PaymentSandbox", .argumentParser, .unixSignals]
     ),
-    .program(
-        "galactl",
-        [
-            "BackupFormat", "BuildInfo", "CCurl", "CLZ4", "Domain", "GalaCertificates", "KVStore", "Outbound",
-            .argumentParser, .crypto, .httpClient, .nio("Core"), .nio("HTTP1"), .nio("Posix"), .nioSSL,
-        ]
+    .module(
+        "GalactlBackup",
+        in: "Sources/Control/Backup",
+        ["BackupFormat", "CCurl", "CLZ4", "DomainCore", .argumentParser, .crypto]
     ),
+    .module(
+        "GalactlKit",
+        in: "Sources/Control/Kit",
+        ["BuildInfo", "GalaCertificates", "GalactlBackup", "Outbound", .httpClient, .nio("HTTP1"), .nioSSL]
+    ),
+    .program("gala", ["GalaServer"]),
+    .program("galactl", ["Domain", "GalactlKit"]),
     .program("galasim", ["DomainSimulation", "Simulation", .argumentParser]),
     .module("Programs", ["gala", "galactl"]),
     .module("BuildInfo", [], plugins: ["GenerateBuildInfo"]),
@@ -190,8 +194,11 @@ let testSupport: [Target] = [
     .support("RaftScripts", ["Raft"]),
     .support("RaftHarness", ["Raft"]),
     .support("KVStoreSamples", ["KVStore", "Raft"]),
-    // Uses `@testable`, so an optimized build needs GALA_BUILD=testing.
+    // Uses `@testable`, so an optimized build needs the Makefile's flags.
     .support("TransactionExplorer", ["KVStore", "Raft"]),
+    .support("KVStoreHarness", ["KVStoreSamples", "Simulation"]),
+    .support("TestTier", []),
+    .support("APITestSupport", ["API", "DomainHarness", .hummingbird("Testing")]),
     .support("EmbeddedNode", ["GalaCertificates", "GalaNode", "KVStore", "Raft", .logging]),
     .support("ModelStore", ["KVStore", "Raft", .locks]),
     .support("DomainHarness", ["Domain", "KVStore", "ModelStore", "PaymentSandbox", "Raft", .locks]),
@@ -250,51 +257,30 @@ let releaseClients: [Target] = [
 ]
 
 let tests: [Target] = [
-    .tests("Raft", ["Raft", "RaftHarness", "RaftScripts"], exclude: ["Scripts"], isCPUBound: true),
-    .tests("KVStore", ["CChecksum", "CRocksDB", "KVStore", "KVStoreSamples", "Raft"], isCPUBound: true),
-    .tests("TransactionExplorer", ["KVStore", "Raft", "TransactionExplorer"]),
-    .tests("Simulation", ["KVStore", "Raft", "Simulation"], isCPUBound: true),
-    .tests("CrashTrial", ["crash-trial"]),
-    .tests(
-        "Node",
-        ["GalaCertificates", "GalaNode", "KVStore", "Raft", .logging, .nio("Core"), .nio("Posix"), .nioSSL, .x509]
-    ),
-    .tests("IDGen", ["DomainCore", "IDGen", "KVStore", "ModelStore", "Raft", .locks]),
-    .tests(
-        "Domain",
-        ["Domain", "DomainCore", "DomainHarness", "KVStore", "ModelStore", "PaymentSandbox", "Raft", .locks]
-            + capabilityModules
-    ),
-    .tests("DomainSimulation", ["DomainSimulation", "Simulation"]),
+    .tests("Raft", ["RaftHarness", "RaftScripts"], exclude: ["Scripts"]),
+    .tests("KVStore", ["KVStoreHarness", "TestTier"]),
+    .tests("TransactionExplorer", ["TransactionExplorer"]),
+    .tests("Simulation", ["KVStoreHarness", "TestTier"]),
+    .tests("Node", ["GalaNode"]),
+    .tests("IDGen", ["IDGen", "ModelStore"]),
+    .tests("Domain", ["DomainHarness"]),
+    .tests("DomainSimulation", ["DomainSimulation", "TestTier"]),
     .tests("MailParsing", ["MailParsing", "Raft"], exclude: ["Fixtures"]),
-    .tests("PDF", ["CQREncode", "PDF", .nio("Posix")]),
-    .tests(
-        "API",
-        [
-            "API", "APIKit", "APIPages", "APIRoutes", "BackupFormat", "ChildProcesses", "CZlib", "Domain",
-            "DomainHarness",
-            "GalaCertificates", "KVStore", "ModelStore", "PDF", "Raft",
-            .httpTypes, .hummingbird(), .hummingbird("Testing"), .jwt, .lifecycle, .locks, .logging, .nio("Core"),
-            .nio("Embedded"), .nio("HTTP1"), .nio("Posix"), .nioSSL,
-        ],
-        exclude: ["Answers/Scripts", "Donors/Exports"]
-    ),
-    .tests(
-        "Outbound",
-        [
-            "API", "APIKit", "CCurl", "Domain", "GalaCertificates", "Outbound", "PaymentSandbox", "gala",
-            .crypto, .hummingbird(), .hummingbird("Testing"), .locks, .nio("Core"), .nio("Posix"), .nioSSL,
-        ]
-    ),
-    .tests("Gala", ["API", "Domain", "GalaCertificates", "GalaNode", "KVStore", "gala", .argumentParser, .logging]),
-    .tests(
-        "Galactl",
-        [
-            "BackupFormat", "Domain", "DomainHarness", "GalaCertificates", "KVStore", "ModelStore", "Outbound",
-            "galactl",
-            .argumentParser, .httpClient, .nio("Core"), .nio("HTTP1"),
-        ]
-    ),
+    .tests("PDF", ["CQREncode", "PDF"]),
+    .tests("Outbound", ["GalaServer", .hummingbird("Testing")]),
+    .tests("Gala", ["GalaServer"]),
+    .tests("Galactl", ["DomainHarness", "GalactlKit"]),
+    .webTests("Kit", [.nio("Embedded")]),
+    .webTests("Store"),
+    .webTests("Accounts"),
+    .webTests("Giving"),
+    .webTests("Tickets"),
+    .webTests("Books", ["TestTier"], exclude: ["Donors/Exports"]),
+    .webTests("Office"),
+    .webTests("Dispatch"),
+    .webTests("Console"),
+    .webTests("Server", ["GalaCertificates"]),
+    .tests("API", in: "Tests/API/API", ["APITestSupport"], exclude: ["Responses/Scripts"]),
 ]
 
 let package = Package(
@@ -333,6 +319,19 @@ let package = Package(
         .package(url: "https://github.com/swift-server/async-http-client", exact: "1.37.0"),
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", exact: "2.13.0"),
         .package(url: "https://github.com/vapor/jwt-kit", exact: "5.7.1"),
+        // Their dependencies, so that every clone builds the versions that were tested.
+        .package(url: "https://github.com/apple/swift-algorithms", exact: "1.2.1"),
+        .package(url: "https://github.com/apple/swift-async-algorithms", exact: "1.1.4"),
+        .package(url: "https://github.com/apple/swift-atomics", exact: "1.3.0"),
+        .package(url: "https://github.com/apple/swift-configuration", exact: "1.4.0"),
+        .package(url: "https://github.com/apple/swift-distributed-tracing", exact: "1.7.3"),
+        .package(url: "https://github.com/apple/swift-http-structured-headers", exact: "1.7.0"),
+        .package(url: "https://github.com/apple/swift-metrics", exact: "2.13.0"),
+        .package(url: "https://github.com/apple/swift-nio-http2", exact: "1.46.0"),
+        .package(url: "https://github.com/apple/swift-nio-transport-services", exact: "1.28.0"),
+        .package(url: "https://github.com/apple/swift-numerics", exact: "1.1.1"),
+        .package(url: "https://github.com/apple/swift-service-context", exact: "1.5.1"),
+        .package(url: "https://github.com/apple/swift-system", exact: "1.8.1"),
     ],
     targets: [
         systemLibraries, store, domain, capabilities, api, programs, testSupport, testTools, releaseClients, tests,
@@ -345,10 +344,7 @@ if Build.current == .fuzzing {
         .module("FuzzSupport", in: "Fuzz/Sources/FuzzSupport", ["CFuzzer"]),
         .executableTarget(
             name: "fuzz-parsers",
-            dependencies: [
-                "APIKit", "APIPages", "APIRoutes", "BackupFormat", "Domain", "FuzzSupport",
-                .nio("Core"), .nio("Embedded"), .nio("HTTP1"),
-            ],
+            dependencies: ["API", "FuzzSupport", .nio("Embedded")],
             path: "Fuzz/Sources/Parsers",
             swiftSettings: Build.settings,
             // The linker must drop libFuzzer's own `main`, which refers to an entry point that does not exist.
@@ -357,31 +353,29 @@ if Build.current == .fuzzing {
     ]
 }
 
-// SwiftPM recompiles a target only if a direct dependency has changed. `Domain` re-exports the capabilities and may stay
-// the same when they change, which would leave its users compiled against outdated struct layouts.
+// SwiftPM recompiles a target only if a direct dependency has changed. A module in between may stay the same, which would
+// leave its users compiled against outdated struct layouts. So each target depends directly on all modules below it.
+var modulesBelow: [String: Set<String>] = [:]
+@MainActor func modules(below target: Target) -> Set<String> {
+    if let known = modulesBelow[target.name] { return known }
+    let direct = package.targets.filter { $0.type == .regular && target.dependencyNames.contains($0.name) }
+    let all = direct.reduce(Set(direct.map(\.name))) { $0.union(modules(below: $1)) }
+    modulesBelow[target.name] = all
+    return all
+}
 for target in package.targets {
-    let names = target.dependencies.compactMap { dependency -> String? in
-        switch dependency {
-        case .byNameItem(let name, _), .targetItem(let name, _): name
-        default: nil
-        }
-    }
-    guard names.contains("Domain") else { continue }
-    let missing = (["DomainCore"] + capabilities.map(\.name)).filter { !names.contains($0) }
-    target.dependencies += missing.map { .target(name: $0) }
+    target.dependencies += modules(below: target).subtracting(target.dependencyNames).sorted().map { .target(name: $0) }
 }
 
 // MARK: Build settings
 
-/// The Makefile's builds, selected by `GALA_BUILD`.
-///
-/// They differ only in the settings of this package's targets, so they share the compiled dependencies. The equivalent
-/// command-line flags would apply to every package. Without the variable, no library product has unsafe flags.
+/// The Makefile's builds, selected by `GALA_BUILD`. Without the variable, no library product has unsafe flags.
 enum Build: String {
-    /// Links the Swift runtime statically: the programs are faster, and need no toolchain to run.
+    /// The one build that is run, tested and packaged. It allows `@testable`, and links the Swift runtime statically:
+    /// the programs are faster, and need no toolchain to run.
     case staticRuntime = "static"
-    /// Allows `@testable`, and leaves most test code unoptimized: optimizing it takes longer than running it.
-    case testing
+    /// The same, for a toolchain without a static runtime.
+    case sharedRuntime = "shared"
     /// Adds libFuzzer's instrumentation to the domain and the API of a debug build.
     case fuzzing
 
@@ -396,25 +390,38 @@ enum Build: String {
         .enableUpcomingFeature("InferIsolatedConformances"),
     ]
 
-    static let settings =
-        language + [.treatAllWarnings(as: .error)] + (current == .testing ? [.unsafeFlags(["-enable-testing"])] : [])
+    static let settings = language + [.treatAllWarnings(as: .error)]
 
-    /// The modules on the path of a store operation, a wallet donation or a scan, and the simulators.
+    /// `-O`: the modules on the path of a store operation, a wallet donation or a scan, and the simulators.
     static let hotModules: Set = [
         "API", "APIKit", "BackupFormat", "DomainCore", "DomainDonations", "DomainLedger", "DomainPositions",
         "DomainQueries", "GalaNode", "IDGen", "KVStore", "Raft", "RaftHarness", "Simulation", "TransactionExplorer",
     ]
 
-    /// All other modules are optimized for size, which compiles faster.
+    /// `-Onone`, which compiles in a third of the time: commands, set-up, and what only staff wait for.
+    static let coldModules: Set = [
+        "APIAccounts", "APIBooks", "APIConsole", "APIDispatch", "APIDocumentation", "APIOffice", "APIOrganizers",
+        "APITestSupport", "DomainMeetings", "DomainSupport", "GalaCertificates", "GalaServer", "GalactlKit",
+        "RaftScripts",
+    ]
+
+    /// All other modules are optimized for size.
     static func settings(for module: String) -> [SwiftSetting] {
         if current == .fuzzing, module.hasPrefix("Domain") || module.hasPrefix("API") {
             return settings + [.unsafeFlags(["-sanitize=fuzzer"])]
         }
-        guard current != nil, !hotModules.contains(module) else { return settings }
-        return settings + [.unsafeFlags(["-Osize"], .when(configuration: .release))]
+        return settings(
+            optimization: hotModules.contains(module) ? "-O" : coldModules.contains(module) ? "-Onone" : "-Osize"
+        )
     }
 
-    static let testSettings = settings + (current == .testing ? [.unsafeFlags(["-Onone"])] : [])
+    /// Optimizing tests takes longer than running them. Their hot loops are in support targets.
+    static let testSettings = settings(optimization: "-Onone")
+
+    private static func settings(optimization: String) -> [SwiftSetting] {
+        guard current != nil else { return settings }
+        return settings + [.unsafeFlags(["-enable-testing", optimization], .when(configuration: .release))]
+    }
 
     static let releaseClientFlags: [SwiftSetting] = [.unsafeFlags(["-suppress-warnings", "-Onone"])]
 
@@ -429,6 +436,15 @@ enum Build: String {
 }
 
 extension Target {
+    var dependencyNames: [String] {
+        dependencies.compactMap {
+            switch $0 {
+            case .byNameItem(let name, _), .targetItem(let name, _): name
+            default: nil
+            }
+        }
+    }
+
     static func binding(_ name: String, pkgConfig: String? = nil, apt: String? = nil) -> Target {
         .systemLibrary(
             name: name,
@@ -441,6 +457,29 @@ extension Target {
     static func capability(_ name: String, uses others: [String] = [], libraries: [Dependency] = []) -> Target {
         let dependencies = others.map { Dependency.target(name: "Domain\($0)") } + libraries
         return module("Domain\(name)", in: "Sources/Domain/\(name)", ["DomainCore", "KVStore"] + dependencies)
+    }
+
+    /// A target of the web layer, on top of other `features`, that `uses` further capabilities.
+    static func web(
+        _ name: String,
+        on features: [String],
+        uses capabilities: [String] = [],
+        _ libraries: [Dependency] = []
+    ) -> Target {
+        let names = features.map { "API\($0)" } + capabilities.map { "Domain\($0)" }
+        return module("API\(name)", in: "Sources/API/\(name)", names.map { .target(name: $0) } + libraries)
+    }
+
+    /// A web target with templates, translations or assets.
+    static func pages(
+        _ name: String,
+        on features: [String],
+        uses capabilities: [String] = [],
+        _ libraries: [Dependency] = []
+    ) -> Target {
+        let target = web(name, on: features, uses: capabilities, libraries)
+        target.plugins = ["EmbedPageFiles"]
+        return target
     }
 
     static func module(
@@ -483,19 +522,23 @@ extension Target {
         )
     }
 
-    /// - Parameter isCPUBound: Whether the tests' own code computes so much that optimizing it pays off.
     static func tests(
         _ name: String,
+        in path: String? = nil,
         _ dependencies: [Dependency],
-        exclude: [String] = [],
-        isCPUBound: Bool = false
+        exclude: [String] = []
     ) -> Target {
         .testTarget(
             name: "\(name)Tests",
             dependencies: dependencies,
+            path: path,
             exclude: exclude,
-            swiftSettings: isCPUBound ? Build.settings : Build.testSettings
+            swiftSettings: Build.testSettings
         )
+    }
+
+    static func webTests(_ feature: String, _ dependencies: [Dependency] = [], exclude: [String] = []) -> Target {
+        tests("API\(feature)", in: "Tests/API/\(feature)", ["APITestSupport"] + dependencies, exclude: exclude)
     }
 }
 

@@ -25,6 +25,9 @@ is_cold() {
 
 if [ "$1" = -frontend ] && is_cold "$module"; then set -- "$@" -Onone -assert-config Release; fi
 
+# Backtraces and profiles need lines, not variables.
+if [ "$1" = -frontend ] && [ "$2" = -c ]; then set -- "$@" -gline-tables-only -disable-llvm-verify; fi
+
 # The compiler spends a tenth of its time in malloc: use huge pages, and larger caches.
 export GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=4096:glibc.malloc.top_pad=67108864
 exec "$(realpath "${0%/*}/../lib/../bin/swift-frontend")" "$@"

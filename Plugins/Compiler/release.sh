@@ -1,16 +1,17 @@
 #!/bin/sh
-# Usage: release.sh static|testing build|run|test [ARGUMENT...]
-# Runs SwiftPM with the flags of the Makefile's optimized builds. All of them use the same flags, so that they share the
-# compiled dependencies. SWIFT is the swift command. See docs/decisions/0047.
+# Usage: release.sh build|run|test [ARGUMENT...]
+# Runs SwiftPM with the one set of flags that the Makefile runs, tests and packages, so that nothing is compiled
+# twice. SWIFT is the swift command. See docs/decisions/0047.
 set -eu
-kind=$1 command=$2
-shift 2
+command=$1
+shift
 
 swift=${SWIFT:-swift}
 here=$(cd "$(dirname "$0")" && pwd)
 resources=$($swift -print-target-info | sed -n 's/.*"runtimeResourcePath": "\(.*\)".*/\1/p')
 toolchain=${resources%/lib/swift}
-[ "$kind" != static ] || [ -d "$toolchain/lib/swift_static" ] || kind=
+runtime=shared
+[ ! -d "$toolchain/lib/swift_static" ] || runtime=static
 
 # The Swift driver finds the runtime and the macros relative to the frontend, so the wrapper needs a toolchain's layout.
 overlay=${here%/Plugins/Compiler}/.build/toolchain
@@ -22,6 +23,8 @@ cmp -s "$here/frontend.sh" "$overlay/bin/swift-frontend" || install "$here/front
 "${CC:-$toolchain/bin/clang}" -x c++-header -std=c++17 -O2 -fblocks -fPIC -fpch-instantiate-templates \
     "$here/precompiled.h" -o "$overlay/precompiled.pch"
 
-GALA_BUILD=$kind exec $swift "$command" -c release \
+# SwiftPM plans the whole build again if the environment changes, so it must not see what differs between make's targets.
+unset MAKEFLAGS MAKELEVEL MAKEOVERRIDES MFLAGS
+GALA_BUILD=$runtime exec $swift "$command" -c release --disable-index-store \
     -Xswiftc -driver-use-frontend-path -Xswiftc "$overlay/bin/swift-frontend" \
     -Xcxx -include-pch -Xcxx "$overlay/precompiled.pch" "$@"

@@ -1,4 +1,5 @@
 internal import CCurl
+internal import DomainCore
 internal import DomainNotifications
 internal import Glibc
 

@@ -47,7 +47,7 @@ def line_faults(path):
 
 
 def main():
-    paths = sorted(ROOT.glob("Sources/API/Pages/*/Templates/*.mustache"))
+    paths = sorted(ROOT.glob("Sources/API/**/Templates/*.mustache"))
     templates = {path.stem: template_source(path) for path in paths}
     partials = {name for source in templates.values() for name in PARTIAL.findall(source)}
     faults = [f"there is no template {name}" for name in sorted(partials - set(templates))]

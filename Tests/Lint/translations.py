@@ -13,7 +13,7 @@ import sys
 from collections import Counter
 from pathlib import Path
 
-PAGES = Path(__file__).resolve().parents[2] / "Sources/API/Pages"
+PAGES = Path(__file__).resolve().parents[2] / "Sources/API"
 PLURAL_RULES = {"de": "n != 1", "es": "n != 1", "fr": "n > 1"}
 CALL = re.compile(r"(?<![\w.])(?<!func )(?:tr|trKey)\(\s*(?!key:)")
 ESCAPES = {"n": "\n", "t": "\t"}
@@ -127,7 +127,7 @@ def write_catalogue(path: Path, entries: dict[Forms, Forms]) -> None:
 
 def catalogues(language: str) -> dict[Path, dict[Forms, Forms]]:
     """In the order in which the server reads them."""
-    paths = sorted(PAGES.glob(f"*/Translations/*.{language}.po"), key=lambda path: path.name)
+    paths = sorted(PAGES.glob(f"**/Translations/*.{language}.po"), key=lambda path: path.name)
     return {path: read_catalogue(path) for path in paths}
 
 

@@ -3,8 +3,8 @@ import NIOCore
 import NIOEmbedded
 import NIOHTTP1
 
+@testable import APIFastPath
 @testable import APIKit
-@testable import APIRoutes
 
 /// The fast path must read each head that it accepts as NIO's parser does, or a request could hide in another's body.
 enum FuzzHTTPHeads: FuzzTarget {

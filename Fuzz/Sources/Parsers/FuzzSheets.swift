@@ -1,6 +1,6 @@
 import FuzzSupport
 
-@testable import APIRoutes
+@testable import APISpreadsheets
 
 /// A workbook's sheet is refused, or becomes text within the limit. The input is its XML, because a checksum would
 /// reject nearly every change of an archive.

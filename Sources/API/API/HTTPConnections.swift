@@ -14,7 +14,7 @@ struct HTTPConnections: HTTPChannelHandler {
     let count: ConnectionCount
     let directHandler: DirectHandler
 
-    func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<Value> {
+    func setup(channel: any NIOCore.Channel, logger: Logger) -> EventLoopFuture<Value> {
         channel.eventLoop.makeCompletedFuture {
             let pipeline = channel.pipeline.syncOperations
             let connection = ConnectionGuard(

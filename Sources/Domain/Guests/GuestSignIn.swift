@@ -1,4 +1,4 @@
-internal import DomainAccounts
+package import DomainAccounts
 internal import DomainCore
 internal import DomainNotifications
 internal import KVStore

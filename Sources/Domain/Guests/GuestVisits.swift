@@ -1,4 +1,4 @@
-internal import DomainAccounts
+package import DomainAccounts
 package import DomainCore
 package import DomainNotifications
 internal import KVStore

@@ -1,4 +1,4 @@
-package import Domain
+package import DomainCore
 package import HTTPTypes
 package import Hummingbird
 

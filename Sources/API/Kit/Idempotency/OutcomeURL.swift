@@ -1,4 +1,4 @@
-package import Domain
+package import DomainCore
 internal import NIOCore
 
 /// The URL at which a caller can look up a request's outcome. It encodes the route and the idempotency key in

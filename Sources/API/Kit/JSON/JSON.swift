@@ -1,4 +1,4 @@
-package import Domain
+package import DomainCore
 package import NIOCore
 
 /// A JSON value for output (RFC 8259). Members keep their order, so responses are deterministic.

@@ -1,4 +1,4 @@
-package import Domain
+package import DomainCore
 internal import HTTPTypes
 internal import Hummingbird
 package import KVStore

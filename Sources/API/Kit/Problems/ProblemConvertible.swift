@@ -1,27 +1,6 @@
-package import Domain
 internal import HTTPTypes
 
 /// An error whose status no `DomainError` kind has. Routes and pages respond with its problem.
 package protocol ProblemConvertible: Error {
     var problem: Problem { get }
-}
-
-extension GatewayUnavailable: ProblemConvertible {
-    package var problem: Problem {
-        Problem(
-            status: .serviceUnavailable,
-            code: "gateway-unavailable",
-            title: "The payment gateway is unavailable.",
-            detail: reason,
-            headers: [.retryAfter: "60"]
-        )
-    }
-}
-
-extension TooManyDeclines: ProblemConvertible {
-    package var problem: Problem {
-        var problem = Problem.rateLimited(retryAfterSeconds: retryAfterSeconds)
-        problem.detail = "Too many cards were declined in the last ten minutes. Nothing was charged."
-        return problem
-    }
 }

@@ -1,4 +1,4 @@
-internal import Domain
+internal import DomainCore
 internal import HTTPTypes
 package import Hummingbird
 internal import KVStore

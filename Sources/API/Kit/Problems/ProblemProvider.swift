@@ -1,4 +1,4 @@
-package import Domain
+package import DomainCore
 
 /// A capability with error codes of its own. A `DomainError` with such a code gets its title from here.
 package protocol ProblemProvider: Capability {
@@ -8,7 +8,7 @@ package protocol ProblemProvider: Capability {
 extension ProblemKind {
     /// All shared and capability-specific problem kinds, by code.
     static let byCode: [String: ProblemKind] = {
-        let providers = Capabilities.all.compactMap { $0 as? any ProblemProvider.Type }
+        let providers = Assembly.parts(as: (any ProblemProvider.Type).self)
         let kinds = shared + providers.flatMap { $0.problems }
         return Dictionary(uniqueKeysWithValues: kinds.map { ($0.code, $0) })
     }()

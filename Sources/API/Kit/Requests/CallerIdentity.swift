@@ -1,4 +1,5 @@
-package import Domain
+internal import DomainAccounts
+package import DomainCore
 internal import HTTPTypes
 package import Hummingbird
 

@@ -1,4 +1,4 @@
-package import Domain
+package import DomainCore
 package import KVStore
 
 /// A key's strong entity tag (RFC 9110, section 8.8.3): its version as a quoted decimal number.

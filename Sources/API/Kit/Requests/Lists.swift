@@ -1,4 +1,4 @@
-package import Domain
+package import DomainCore
 internal import HTTPTypes
 package import Hummingbird
 package import KVStore

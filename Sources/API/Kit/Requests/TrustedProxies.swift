@@ -1,4 +1,4 @@
-internal import Domain
+internal import DomainCore
 internal import Glibc
 
 /// The reverse proxies whose `Forwarded` and `X-Forwarded-For` headers name the client.

@@ -1,4 +1,4 @@
-package import Domain
+package import DomainAccounts
 
 /// The access policy of a route.
 ///

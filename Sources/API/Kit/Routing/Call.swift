@@ -1,4 +1,5 @@
-package import Domain
+package import DomainAccounts
+package import DomainCore
 package import HTTPTypes
 package import Hummingbird
 package import KVStore

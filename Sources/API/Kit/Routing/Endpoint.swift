@@ -1,4 +1,4 @@
-package import Domain
+package import DomainCore
 package import HTTPTypes
 
 /// The method and path of an API operation.

@@ -1,4 +1,4 @@
-internal import Domain
+internal import DomainCore
 internal import HTTPTypes
 
 /// A documented kind of problem: its code, status and title. Each is declared once and listed by the routes that return

@@ -1,4 +1,4 @@
-package import Domain
+package import DomainCore
 package import KVStore
 
 /// A record in a response. `version` is nil in a recorded response, which is built before the commit has a timestamp.

@@ -1,4 +1,4 @@
-package import Domain
+package import DomainCore
 package import KVStore
 package import NIOCore
 

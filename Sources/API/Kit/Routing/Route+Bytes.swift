@@ -1,4 +1,3 @@
-internal import Domain
 internal import HTTPTypes
 internal import Hummingbird
 

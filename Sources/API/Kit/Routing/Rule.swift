@@ -1,4 +1,4 @@
-package import Domain
+package import DomainCore
 
 /// Validates and decodes a body member or query parameter, and provides its schema.
 ///

@@ -1,4 +1,5 @@
-internal import Domain
+internal import DomainAccounts
+internal import DomainCore
 internal import JWTKit
 internal import NIOConcurrencyHelpers
 

@@ -1,7 +1,8 @@
-package import Domain
+package import DomainAccounts
+package import DomainCore
 internal import HTTPTypes
 internal import Hummingbird
-internal import KVStore
+package import KVStore
 
 /// Decides, before a route runs, whether a caller may act as a guest user. The route then sees an ordinary user.
 extension Authentication {
@@ -48,7 +49,15 @@ extension Authentication {
     }
 }
 
+/// The capability that knows which records a guest has made.
+package protocol GuestObjectProvider: Capability {
+    /// Returns whether a valid pass gives access to an object.
+    static func opens(_ pass: GuestPass, _ object: GuestObject, in snapshot: Snapshot) async throws -> Bool
+}
+
 extension GuestAccess {
+    private static let provider = Assembly.parts(as: (any GuestObjectProvider.Type).self).first
+
     fileprivate func admits(_ pass: GuestPass) -> Bool {
         switch self {
         case .creating: pass.scope == .visit
@@ -66,7 +75,7 @@ extension GuestAccess {
             return parts?.route.hasSuffix(pass.mark.keyScope) ?? false
         case .object(let kind), .confirmedObject(let kind):
             guard let object = context.guestObject(kind) else { return false }
-            return try await snapshot.opens(pass, object)
+            return try await Self.provider?.opens(pass, object, in: snapshot) ?? false
         }
     }
 }

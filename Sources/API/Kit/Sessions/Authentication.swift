@@ -1,4 +1,3 @@
-internal import Domain
 internal import HTTPTypes
 package import Hummingbird
 internal import KVStore

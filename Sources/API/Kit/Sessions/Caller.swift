@@ -1,4 +1,5 @@
-package import Domain
+package import DomainAccounts
+package import DomainCore
 
 /// The authenticated caller, as identified by a token.
 package struct Caller: Hashable, Sendable {

@@ -1,4 +1,5 @@
-internal import Domain
+internal import DomainAccounts
+internal import DomainCore
 internal import NIOConcurrencyHelpers
 
 /// The passwords that attackers try first (NIST SP 800-63B, section 5.1.1.2).

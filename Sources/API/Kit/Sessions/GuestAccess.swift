@@ -1,4 +1,4 @@
-package import Domain
+package import DomainAccounts
 
 /// The guests' tokens that a route accepts. A route that needs a caller and declares none answers them with 403, and a
 /// public route treats them like no token.

@@ -1,4 +1,5 @@
-package import Domain
+package import DomainAccounts
+internal import DomainCore
 
 /// Signs and verifies the tokens of guests: `guest.PASS.MAC`, in base64url.
 ///

@@ -1,4 +1,5 @@
-package import Domain
+package import DomainAccounts
+package import DomainCore
 internal import NIOConcurrencyHelpers
 
 /// The current operator accounts. Their file can change while the server runs.

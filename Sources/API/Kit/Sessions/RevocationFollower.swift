@@ -1,4 +1,5 @@
-package import Domain
+package import DomainAccounts
+internal import DomainCore
 internal import KVStore
 internal import Logging
 internal import NIOConcurrencyHelpers

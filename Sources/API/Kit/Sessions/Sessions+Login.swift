@@ -1,4 +1,5 @@
-package import Domain
+package import DomainAccounts
+package import DomainCore
 internal import NIOConcurrencyHelpers
 
 /// Logging in, and checking passwords without allowing them to be guessed.

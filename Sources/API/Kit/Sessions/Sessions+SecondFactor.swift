@@ -1,5 +1,6 @@
 internal import COpenSSL
-package import Domain
+package import DomainAccounts
+package import DomainCore
 internal import HTTPTypes
 
 extension Sessions {

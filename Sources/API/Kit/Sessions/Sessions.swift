@@ -1,4 +1,6 @@
-package import Domain
+package import DomainAccounts
+package import DomainConfiguration
+package import DomainCore
 internal import NIOConcurrencyHelpers
 
 /// Login, token refresh and logout.

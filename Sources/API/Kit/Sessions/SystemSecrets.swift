@@ -1,5 +1,5 @@
 internal import COpenSSL
-internal import Domain
+internal import DomainAccounts
 
 /// System randomness, and HMAC-SHA-256 using libcrypto.
 package struct SystemSecrets: SecretMaker {

@@ -1,4 +1,4 @@
-internal import Domain
+internal import DomainCore
 internal import FoundationEssentials
 
 /// The unverified header of a JWT.

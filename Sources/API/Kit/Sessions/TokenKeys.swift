@@ -1,4 +1,4 @@
-internal import Domain
+internal import DomainCore
 public import FoundationEssentials
 package import JWTKit
 

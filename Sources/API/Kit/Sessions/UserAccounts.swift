@@ -1,4 +1,5 @@
-public import Domain
+package import DomainAccounts
+public import DomainCore
 
 /// The user account services of the API, and this node's view of revoked tokens.
 public struct UserAccounts: Sendable {
@@ -22,7 +23,7 @@ public struct UserAccounts: Sendable {
         policy: SecurityPolicy = SecurityPolicy(),
         now: @escaping @Sendable () -> ContinuousClock.Instant
     ) {
-        let accounts = Accounts(services, secrets: SystemSecrets(), policy: policy, capabilities: Capabilities.all)
+        let accounts = Accounts(services, secrets: SystemSecrets(), policy: policy, capabilities: Assembly.capabilities)
         self.accounts = accounts
         organizations = Organizations(services)
         revocations = RevocationFollower(

@@ -1,0 +1,10 @@
+internal import Domain
+
+extension Assembly: AssemblyList {
+    package static let all: [Any.Type] = Capabilities.all + features
+
+    private static let features: [Any.Type] = [
+        GivingFeature.self, TicketsFeature.self, AccountsFeature.self, BooksFeature.self, OrganizersFeature.self,
+        OfficeFeature.self, DispatchFeature.self, ConsoleFeature.self,
+    ]
+}

@@ -1,0 +1,37 @@
+package import APIKit
+internal import Domain
+internal import HTTPTypes
+package import Hummingbird
+
+/// The web pages. They use the same services as the API routes, but are not part of the API.
+package enum Pages {
+    static let all = Assembly.parts(as: (any PageFeature.Type).self).flatMap { $0.pageGroups }
+
+    /// Documented API routes that respond with pages.
+    package static var routeGroups: [any RouteGroup.Type] {
+        Assembly.parts(as: (any PageProvider.Type).self).flatMap { $0.pageRouteGroups }
+    }
+
+    static func routes(_ services: PageServices) -> [PageRoute] {
+        all.compactMap { $0.init(services) }.flatMap(\.routes)
+    }
+
+    /// Adds the routes of all pages and assets to a router.
+    package static func add(
+        to router: some RouterMethods<APIContext>,
+        _ services: PageServices,
+        _ dispatcher: PageDispatcher
+    ) {
+        router.resource(RouterPath(PageAssets.path), [.get: { _, context in try PageAssets.response(context) }])
+        for route in routes(services) {
+            let handler = { @Sendable (request: Request, context: APIContext) async throws -> Response in
+                await dispatcher.respond(to: route, request, context)
+            }
+            let path = RouterPath(route.path)
+            if route.show != nil { router.on(path, method: .get, use: handler) }
+            if route.send != nil { router.on(path, method: .post, use: handler) }
+            let known: [(HTTPRequest.Method, Bool)] = [(.get, route.show != nil), (.post, route.send != nil)]
+            router.refuseOthers(than: known.filter(\.1).map(\.0), at: path)
+        }
+    }
+}

@@ -1,0 +1,86 @@
+internal import Domain
+internal import Hummingbird
+
+extension Platform {
+    /// Creates the services.
+    ///
+    /// - Parameters:
+    ///   - gateway: Handles top-ups if there is no payment gateway.
+    ///   - cards: The payment gateway, if any.
+    ///   - organizers: Determines which users may act for organizations.
+    ///   - settings: The notification settings.
+    ///   - tickets: The ticket settings, such as hold durations.
+    ///   - policy: The settings for protection against abuse.
+    ///   - outside: The transport for outbound mail and HTTP requests.
+    ///   - secrets: The source of random ids and keys.
+    ///   - inboundSecrets: The secrets accepted for signatures on inbound mail.
+    ///   - socialKeys: The keys accepted for signatures on posts from social networks.
+    ///   - cluster: The cluster's name, `cluster.id`.
+    ///   - holdsEffects: Whether to hold outbound mail and requests until an operator releases them.
+    package convenience init(
+        _ services: Services,
+        gateway: any BuiltInGateway,
+        cards: CardSettings? = nil,
+        organizers: any Organizers,
+        settings: NotificationSettings = NotificationSettings(),
+        tickets: TicketSettings = TicketSettings(),
+        policy: SecurityPolicy = SecurityPolicy(),
+        outside: any OutboundTransport,
+        secrets: any SecretMaker = SystemSecrets(),
+        inboundSecrets: [String] = [],
+        socialKeys: [[UInt8]] = [],
+        cluster: String = "",
+        holdsEffects: Bool = false,
+        requestMetrics: RequestMetrics? = nil
+    ) {
+        let name = settings.sender.name.isEmpty ? "Gala" : settings.sender.name
+        let letterheads = DocumentLetterheads(services.database, unnamed: name, site: settings.siteURL)
+        let mailPrinters = MailPrinters()
+        var registry = ServiceRegistry(
+            services,
+            organizers: organizers,
+            secrets: secrets,
+            outside: outside,
+            bodies: JSONMessageBodies(),
+            signer: OpenSSLTicketSigner(),
+            notifications: settings,
+            payments: PaymentSettings(
+                gateway: cards?.gateway,
+                builtInGateway: gateway,
+                responseTimeout: cards?.answerTime ?? .seconds(3)
+            ),
+            tickets: tickets,
+            policy: policy,
+            printer: PDFReportPrinter(letterheads: letterheads),
+            mailPrinting: mailPrinters.printing
+        )
+        let handlers = JobHandlers(registry.jobHandlers)
+        let effects = Effects(services, cluster: cluster)
+        registry.add(letterheads)
+        registry.add(effects)
+        registry.add(Jobs(services, handlers, effects: effects))
+        registry.add(JobService(services, handlers, effects, holdsEffects: holdsEffects))
+        registry.add(MaintenanceService(services, tasks: Maintenance.tasks(services, topUps: registry[TopUps.self])))
+        registry.add(RestoreGate(ClusterRestore(services, cluster: cluster)))
+        registry.add(BackupMonitor(services, cluster: cluster))
+        registry.add(VerificationResult())
+        self.init(
+            registry,
+            name: name,
+            site: settings.siteURL,
+            cards: cards,
+            inboundSecrets: inboundSecrets,
+            socialKeys: socialKeys,
+            cluster: cluster,
+            requestMetrics: requestMetrics
+        )
+        mailPrinters.attach(to: self)
+    }
+
+    /// Adds the ledger verification route, which is for operators.
+    func add(operators: some RouterMethods<APIContext>) {
+        let timestamps = TimestampResolver(database: services.database)
+        VerificationRoutes(verification: Verification(services.database), timestamps: timestamps, result: verified)
+            .add(to: operators)
+    }
+}

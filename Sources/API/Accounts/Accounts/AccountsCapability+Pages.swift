@@ -1,0 +1,30 @@
+internal import APIFrame
+internal import APIPlatform
+
+extension AccountsCapability: PageProvider {
+    static let menuEntries: [MenuEntry] = [.overview, .invitations, .settings, .personalData]
+}
+
+extension MenuEntry {
+    static let overview = MenuEntry(trKey("Overview"), "/me", in: .account, rank: 0)
+    static let invitations = MenuEntry(trKey("Invitations"), "/me/invitations", in: .account, rank: 45) { context in
+        try await context.hasAny { try await Invitations(context.platform.registry).list(of: $0, $1) }
+    }
+    static let settings = MenuEntry(
+        trKey("Settings"),
+        "/me/settings",
+        in: .account,
+        rank: 100,
+        covering: ["/me/private-profile", "/me/password", "/me/quotas", "/me/phone", "/me/second-factor"]
+    )
+}
+
+extension AccountsCapability: NoticeLinkProvider {
+    static func link(to subject: NoticeSubject, kind: String) -> String? {
+        switch subject.type {
+        case "user", "email-change", "password-reset": MenuEntry.settings.path
+        case "organization": "/organize"
+        default: nil
+        }
+    }
+}

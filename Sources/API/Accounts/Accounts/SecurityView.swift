@@ -1,0 +1,44 @@
+internal import APIFrame
+internal import APIPlatform
+
+/// The parts of the settings page about confirmed addresses and the second factor.
+struct SecurityView: Sendable {
+    struct Address: Sendable {
+        let text: String
+        let isConfirmed: Bool
+    }
+
+    /// Nil if it cannot be confirmed on this site, as is `phone`.
+    let email: Address?
+    let phone: Address?
+    let hasStoppedTexts: Bool
+    let showsAddresses: Bool
+    let wasSent: Bool
+    /// The time until which password resets go to a former address.
+    let resetsUntil: String?
+    let hasSecondFactor: Bool
+    let needsSecondFactor: Bool
+
+    init(
+        _ user: User,
+        _ chosen: NoticePreferences,
+        _ call: PageCall,
+        _ accounts: Accounts,
+        _ platform: Platform
+    ) async throws {
+        async let factor = accounts.secondFactor(of: user.id, in: nil)
+        async let former = accounts.resetEntry(of: user.id)
+        let isUpgraded = (try? accounts.requireRealMoney()) != nil
+        let hasMail = isUpgraded && platform.notifications.hasMail
+        let hasSMS = isUpgraded && platform.notifications.phones.isAvailable
+        email = hasMail ? Address(text: user.profile.email, isConfirmed: user.isEmailConfirmed) : nil
+        phone = hasSMS ? chosen.phone.map { Address(text: $0, isConfirmed: chosen.isPhoneConfirmed) } : nil
+        hasStoppedTexts = phone != nil && chosen.hasStoppedTexts
+        showsAddresses = email != nil || phone != nil
+        wasSent = call.query["sent"] != nil
+        let today = TimeText.parts(platform.services.now)
+        resetsUntil = try await former.map { TimeText.parts($0.expiresAt).day(now: today) }
+        hasSecondFactor = try await factor.isActive
+        needsSecondFactor = try await factor.isRequired
+    }
+}

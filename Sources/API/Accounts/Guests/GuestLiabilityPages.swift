@@ -1,0 +1,74 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import KVStore
+
+/// The console's queue of refunds that guests' cards could not take.
+struct GuestLiabilityPages: PageGroup {
+    private static let path = "/console/guest-refunds"
+
+    private let liabilities: GuestLiabilities
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        liabilities = GuestLiabilities(platform.services)
+    }
+
+    var routes: [PageRoute] { [PageRoute(Self.path, for: .admins, show: show, send: repay)] }
+
+    private struct Row {
+        let guest: String
+        let email: String
+        let text: String
+        let amount: String
+        let currency: String
+    }
+
+    private struct View {
+        let rows: [Row]
+        let more: String?
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let page = try await liabilities.all(call.page(limit: 50))
+        let rows = page.items.map { owed in
+            Row(
+                guest: "\(owed.guest)",
+                email: owed.payee,
+                text: MoneyText.exact(owed.money),
+                amount: "\(owed.money.amount)",
+                currency: owed.money.currency.code
+            )
+        }
+        return .page("console-guest-refunds", View(rows: rows, more: call.next(page)), title: "Refunds owed to guests")
+    }
+
+    /// The form carries the amount that the admin saw, so a refund that has arrived since stays in the queue.
+    @Sendable private func repay(_ call: PageCall) async throws -> PageReply {
+        guard let guest = call.form.text("user").flatMap({ UserID($0) }),
+            let amount = call.form.text("amount").flatMap({ Int64($0) }),
+            let currency = call.form.text("currency").flatMap({ Currency($0) })
+        else { throw Problem.notFound() }
+        let choice = JSONInput.array([.string(currency.code), .integer(amount)])
+        let key = try call.key(for: .repayGuest.with(guest), choosing: choice)
+        do {
+            _ = try await call.runIdempotent {
+                let money = Money(amount, currency)
+                return try await liabilities.repay(
+                    guest,
+                    money,
+                    by: key.caller,
+                    once: key,
+                    answer: GuestLiabilityRoutes.answer
+                )
+            }
+        } catch TransactionError.unknown {
+            return ConfirmingView(
+                "We are recording it",
+                "Check again in a moment. It will not be recorded twice.",
+                call
+            ).reply
+        }
+        return .redirect(Self.path)
+    }
+}

@@ -1,0 +1,85 @@
+package import APIKit
+package import APIPlatform
+internal import HTTPTypes
+
+/// The admins' queue of refunds that guests' cards could not take.
+package struct GuestLiabilityRoutes: RouteGroup {
+    package static let title = "Refunds owed to guests"
+    package static let about = """
+        A guest has no wallet, so a refund that their card cannot take stays a liability of the platform. An admin pays \
+        it by bank transfer and records that here.
+        """
+    package static let problems = [nothingOwed]
+
+    package static let nothingOwed = ProblemKind("nothing-owed", 409, "Nothing is owed, or less than the amount.")
+
+    private let liabilities: GuestLiabilities
+
+    package init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        liabilities = GuestLiabilities(platform.services)
+    }
+
+    package var routes: [Route] {
+        [
+            Route(
+                .get("/v1/guest-liabilities"),
+                "Lists the money that is owed to guests.",
+                details: "A page may be short or empty and still have a `nextCursor`.",
+                for: .admins,
+                reply: .page(Self.liability)
+            ) { call in
+                try await liabilities.all(call.page)
+            },
+            Route(
+                .repayGuest,
+                "Records that money owed to a guest was paid by bank transfer.",
+                for: .admins,
+                key: .required,
+                body: Self.money,
+                reply: .recorded(Self.repayment),
+                problems: [Self.nothingOwed]
+            ) { call in
+                try await liabilities.repay(
+                    call.id("id"),
+                    call.body,
+                    by: call.user(),
+                    once: call.key,
+                    answer: Self.answer
+                )
+            },
+        ]
+    }
+
+    @Sendable private static func money(_ body: inout Body) -> Money {
+        Money(body.required("amount", .amount, "Minor units."), body.required("currency", .currency))
+    }
+
+    @Sendable package static func answer(_ id: TransferID) -> RecordedResponse {
+        repayment.recorded(id, location: "/v1/transactions/\(id)")
+    }
+
+    private static let liability = ResponseSchema<GuestLiability>(
+        "GuestLiability",
+        [
+            .id("userId") { $0.guest }, .text("email") { $0.email ?? "" }, .integer("amount") { $0.money.amount },
+            .currency("currency") { $0.money.currency },
+            .text("note", .orAbsent, "If the guest was erased, so that `email` is empty: how to find the payer.") {
+                $0.email == nil ? $0.payee : nil
+            },
+        ]
+    )
+
+    private static let repayment = ResponseSchema<TransferID>("GuestRepayment", [.id("id", "The transaction.") { $0 }])
+}
+
+extension GuestLiability {
+    /// Says whom to pay.
+    package var payee: String {
+        email ?? "An erased guest. Find the payer at the payment gateway: \(intents.joined(separator: ", "))"
+    }
+}
+
+extension Endpoint {
+    package static let repayGuest = Endpoint.post("/v1/guest-liabilities/{id}/repayments")
+}

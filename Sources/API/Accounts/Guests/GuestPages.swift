@@ -1,0 +1,124 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// How guests come back: by the link in a mail, or by a sign-in link that they ask for.
+struct GuestPages: PageGroup {
+    private let guests: GuestVisits
+    private let sessions: PageSessions
+    private let rate: RateLimiter
+    private let personalData: PersonalDataRequests
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform, let personalData = PersonalDataRequests(services.api) else {
+            return nil
+        }
+        guests = platform.guests
+        sessions = services.sessions
+        rate = services.api.guestVisits
+        self.personalData = personalData
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/guest", show: showRequest, send: requestLink),
+            PageRoute("/guest/open", show: open),
+            PageRoute("/guest/sign-in", show: showSignIn, send: signIn),
+            PageRoute(sendingTo: "/guest/sign-out", for: .everybody) { _ in
+                sessions.removingGuestPasses(redirectingTo: "/")
+            },
+            PageRoute("/guest/data", for: .users, guests: .address, show: showData, send: erase),
+            PageRoute("/guest/data/export.json", for: .users, guests: .address) { call in
+                .other(try await personalData.export(of: Self.guest(call), for: call.user()))
+            },
+        ]
+    }
+
+    // MARK: Links
+
+    /// Moves the token from the URL into the cookie, so that no page's address or history entry holds it.
+    @Sendable private func open(_ call: PageCall) async throws -> PageReply {
+        guard let (pass, shown) = try await guests.openLink(call.query["token"] ?? "") else {
+            return Self.invalidLink(tr("It may be incomplete, or you may no longer have access."))
+        }
+        let page = shown.kind == .reservation && call.query["page"] == "commitments" ? "/commitments" : ""
+        return sessions.adding(pass, to: .redirect(shown.pagePath + page), call.request)
+    }
+
+    private static func invalidLink(_ reason: String) -> PageReply {
+        ResultView(.off, tr("This link does not work"), reason, [.init("/guest", tr("Get a new link"))])
+            .page(status: .gone)
+    }
+
+    // MARK: Signing in
+
+    private struct RequestView {
+        let hasMail: Bool
+        let wasSent: Bool
+        let wasErased: Bool
+    }
+
+    @Sendable private func showRequest(_ call: PageCall) async throws -> PageReply {
+        let view = RequestView(
+            hasMail: guests.hasMail,
+            wasSent: call.request.isRead && call.query["sent"] != nil,
+            wasErased: call.request.isRead && call.query["erased"] != nil
+        )
+        return .page("guest", view, title: tr("Your gifts and tickets"))
+    }
+
+    @Sendable private func requestLink(_ call: PageCall) async throws -> PageReply {
+        let address = try call.read { $0.required("email", tr("Email"), .email) }
+        try rate.require(for: call)
+        try await guests.requestSignIn(for: address, in: PageLanguage.current.rawValue)
+        return .redirect("/guest?sent")
+    }
+
+    private struct SignInView { let link: String }
+
+    /// Only the button uses the link, because mail filters open links.
+    @Sendable private func showSignIn(_ call: PageCall) async throws -> PageReply {
+        let view = SignInView(link: call.query["token"] ?? call.form.text("link") ?? "")
+        return PageReply.page("guest-sign-in-link", view, title: tr("Your gifts and tickets")).uncached
+    }
+
+    @Sendable private func signIn(_ call: PageCall) async throws -> PageReply {
+        let pass: GuestPass
+        do {
+            pass = try await RetryPolicy().run {
+                try await guests.signIn(call.form.text("link") ?? "", retryKey: call.form.attempt)
+            }
+        } catch let error as DomainError where error == Accounts.linkExpired {
+            return Self.invalidLink(tr("A sign-in link works once, for an hour."))
+        }
+        var reply = sessions.adding(pass, to: .redirect("/me/gifts"), call.request)
+        // The lists would otherwise be those of an account that is signed in.
+        if call.isSignedIn { reply.cookie = .remove }
+        return reply
+    }
+
+    // MARK: Personal data
+
+    private static func guest(_ call: PageCall) throws(Problem) -> UserID {
+        guard let pass = call.context.caller?.guest else { throw .notFound() }
+        return pass.user
+    }
+
+    @Sendable private func showData(_ call: PageCall) async throws -> PageReply {
+        call.isGuest ? .page("guest-data", title: tr("Your data")) : .redirect("/me/data")
+    }
+
+    @Sendable private func erase(_ call: PageCall) async throws -> PageReply {
+        let guest = try Self.guest(call)
+        try call.read { form in
+            if !form.isTicked("sure") {
+                form.refuse("sure", tr("Erase my data"), tr("Please tick this box to continue."))
+            }
+        }
+        _ = try await personalData.erase(guest: guest)
+        return sessions.removingGuestPasses(redirectingTo: "/guest?erased")
+    }
+}

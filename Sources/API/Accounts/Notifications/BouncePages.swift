@@ -1,0 +1,26 @@
+internal import APIFrame
+internal import APIPlatform
+
+/// Lets users clear the bounce mark of their address. The button is on the settings page.
+struct BouncePages: PageGroup {
+    private let bounces: Bounces
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        bounces = platform.notifications.bounces
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute(sendingTo: "/me/bounce") { call in
+                try await call.repeating { try await bounces.clear(for: call.user()) }
+                return ResultView(
+                    .lit,
+                    tr("We will email you again"),
+                    tr("Messages that you missed will not be resent. You can find them in your account."),
+                    [.init("/me/settings", tr("Back to your settings"))]
+                ).page()
+            }
+        ]
+    }
+}

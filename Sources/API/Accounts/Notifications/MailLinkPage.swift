@@ -1,0 +1,91 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import HTTPTypes
+internal import Hummingbird
+
+/// The landing page of a link in a mail. It looks like the other pages but uses no session: its URL contains a token.
+struct MailLinkPage: Sendable {
+    private let template: String
+    private let view: any Sendable
+    private let title: String
+    private var isTestMode = false
+    private var site = SiteIdentity.unnamed
+    private let language = PageLanguage.current
+
+    private init(_ template: String, _ view: any Sendable = NoView(), title: String) {
+        self.template = template
+        self.view = view
+        self.title = title
+    }
+
+    /// Returns a page in the language of the request.
+    static func translated(for request: Request, _ make: () -> MailLinkPage) -> MailLinkPage {
+        PageLanguage.$current.withValue(PageLanguage.of(request)) { make() }
+    }
+
+    func framed(by platform: Platform) async -> MailLinkPage {
+        var page = self
+        page.isTestMode = await platform.payments.ledger.lastKnownMode == .test
+        page.site = await platform.siteIdentity()
+        return page
+    }
+
+    var response: Response { PageLanguage.$current.withValue(language) { render() } }
+
+    private func render() -> Response {
+        let content = PageContent(template: template, view: view, title: title)
+        var headers = PageDispatcher.headers
+        headers[.cacheControl] = "no-store"
+        // The URL contains a token and must not leak.
+        headers[.referrerPolicy] = "no-referrer"
+        headers[.contentLanguage] = language.rawValue
+        var frame = PageFrame(content, brand: PageBrand(site))
+        frame.isTestMode = isTestMode
+        return Response(status: .ok, headers: headers, body: .init(byteBuffer: frame.text))
+    }
+}
+
+extension Reply where Result == MailLinkPage {
+    static var page: Reply {
+        let success = ResponseDescription(
+            status: 200,
+            about: "An HTML page.",
+            schema: .string(),
+            mediaType: "text/html"
+        )
+        return Reply([success]) { page, _ in page.response }
+    }
+}
+
+extension Reply where Result == MailLinkPage? {
+    /// 204, or a page for a browser.
+    static var nothingOrPage: Reply {
+        let done = ResponseDescription(status: 204, about: "Success.")
+        return Reply([done] + Reply<MailLinkPage>.page.responses) { page, _ in
+            page?.response ?? Response(status: .noContent)
+        }
+    }
+}
+
+extension MailLinkPage {
+    /// Asks the user to confirm unsubscribing from a topic. The form has no action, so it posts to the page's own URL.
+    static var unsubscribe: MailLinkPage { MailLinkPage("unsubscribe", title: tr("Unsubscribe from these emails?")) }
+
+    static var unsubscribed: MailLinkPage {
+        MailLinkPage(
+            "answer",
+            ResultView(
+                .lit,
+                tr("You have unsubscribed"),
+                tr("You will no longer receive emails of this kind."),
+                [.init("/", tr("Go to the home page"))]
+            ),
+            title: tr("You have unsubscribed")
+        )
+    }
+
+    /// Prompts for a new password. The token is in the URL fragment, which browsers do not send to servers. A script,
+    /// or the user, copies it into the form.
+    static var passwordReset: MailLinkPage { MailLinkPage("new-password", title: tr("Choose a new password")) }
+}

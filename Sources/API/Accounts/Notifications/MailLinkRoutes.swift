@@ -1,0 +1,58 @@
+internal import APIKit
+internal import APIPlatform
+internal import HTTPTypes
+internal import Hummingbird
+
+/// The targets of links in mails.
+struct MailLinkRoutes: RouteGroup {
+    static let title = "Links in mails"
+    static let about = """
+        Optional mails carry a `List-Unsubscribe` header. A mail client that uses it (RFC 8058) unsubscribes the user \
+        from that topic. A user who opens the link is asked to confirm.
+        """
+    static let problems: [ProblemKind] = []
+
+    private static let token: [String: Schema] = ["token": .string(length: 1...100)]
+
+    private let inbox: Inbox
+    private let platform: Platform
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        inbox = platform.notifications.inbox
+        self.platform = platform
+    }
+
+    var routes: [Route] {
+        [
+            Route(.get("/password-reset"), "Serves the password form.", for: .nobody, usesStore: false, reply: .page) {
+                call in
+                await MailLinkPage.translated(for: call.request) { .passwordReset }.framed(by: platform)
+            },
+            Route(
+                .get("/v1/unsubscribe/{token}"),
+                "Serves the page that confirms unsubscribing from a topic.",
+                for: .nobody,
+                texts: Self.token,
+                usesStore: false,
+                reply: .page
+            ) { call in
+                await MailLinkPage.translated(for: call.request) { .unsubscribe }.framed(by: platform)
+            },
+            Route(
+                .post("/v1/unsubscribe/{token}"),
+                "Unsubscribes from mail on a topic. Idempotent.",
+                for: .nobody,
+                texts: Self.token,
+                takesForm: true,
+                reply: .nothingOrPage
+            ) { call in
+                guard let token = call.context.parameters.get("token") else { throw Problem.notFound() }
+                try await inbox.unsubscribe(token)
+                // Mail clients need no content, but a browser would not navigate on a 204.
+                guard call.request.headers[.accept]?.contains("text/html") == true else { return nil }
+                return await MailLinkPage.translated(for: call.request) { .unsubscribed }.framed(by: platform)
+            },
+        ]
+    }
+}

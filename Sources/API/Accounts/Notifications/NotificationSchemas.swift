@@ -1,0 +1,197 @@
+package import APIKit
+package import APIPlatform
+
+/// Request and response schemas for notifications, deliveries and webhooks.
+package enum NotificationSchemas {
+    static let subject = ResponseSchema<NoticeSubject>(
+        "Subject",
+        about: "The resource that a notification refers to.",
+        [.text("type", "For example `donation`.") { $0.type }, .member("id", .id) { $0.id }]
+    )
+
+    package static let notification = ResponseSchema<Inbox.Item>(
+        "Notification",
+        about: "A notification, in the user's language.",
+        [
+            .id("id") { $0.id }, .text("kind", "For example `donation-receipt`.") { $0.kind },
+            .text("title") { $0.title }, .text("text") { $0.text }, .member("about", subject) { $0.subject },
+            .time("createdAt") { $0.createdAt }, .time("readAt", .orAbsent) { $0.readAt },
+        ]
+    )
+
+    @Sendable static func upTo(_ body: inout Body) -> NotificationID {
+        body.required("upTo", .id(), "The newest notification to mark as read.")
+    }
+
+    @Sendable static func deviceToken(_ body: inout Body) -> String {
+        body.required("token", .text(1...1_000), "The push provider's device token.")
+    }
+
+    // MARK: Deliveries
+
+    static let attempt = ResponseSchema<Delivery.Try>(
+        "DeliveryTry",
+        [
+            .time("at") { $0.at },
+            .text("error", .orAbsent, "The remote error. Absent if the message was accepted.") { $0.error },
+        ]
+    )
+
+    static let delivery = ResponseSchema<Delivery>(
+        "Delivery",
+        about: "The delivery of one message to one address.",
+        [
+            .id("id") { $0.id }, .choice("channel", Channel.allCases.map(\.name)) { $0.channel.name },
+            .text("kind", "The notification kind or webhook event type.") { $0.kind },
+            .choice("status", Delivery.Status.allCases.map(\.name)) { $0.status.name },
+            .flag("repeat", "Whether an earlier, unacknowledged attempt may have arrived.") { $0.isRepeat },
+            .member("tries", .list(of: attempt), "The latest attempts, oldest first.") { $0.redactedTries },
+            .time("nextTryAt", .orAbsent) { $0.nextTry }, .time("createdAt") { $0.createdAt },
+        ]
+    )
+
+    // MARK: Webhooks
+
+    static let webhook = webhook("Webhook", [])
+    static let webhookWithSecret = webhook(
+        "WebhookWithSecret",
+        [.text("secret", "The key that signs requests. It is shown only here.") { $0.secret }]
+    )
+    static let secret = ResponseSchema<Webhook>(
+        "WebhookSecret",
+        [.text("secret", "The key that signs requests. The previous key also signs for 24 hours.") { $0.secret }]
+    )
+
+    private static func webhook(_ name: String, _ more: [ResponseSchema<Webhook>.Member]) -> ResponseSchema<Webhook> {
+        ResponseSchema<Webhook>(
+            name,
+            about: "An endpoint that is notified of activity in an organization's events.",
+            [
+                .id("id") { $0.id }, .text("url") { $0.url },
+                .member("events", .list(of: .text), .orAbsent, "The subscribed event types. Absent for all.") {
+                    $0.eventTypes?.map(\.name)
+                },
+                .choice("status", Webhook.Status.allCases.map(\.name)) { $0.status.name },
+                .time("pausedAt", .orAbsent, "Present if it was disabled because its manager was removed.") {
+                    $0.pausedAt
+                },
+                .time("createdAt") { $0.createdAt },
+            ] + more
+        )
+    }
+
+    struct WebhookDraft: Sendable {
+        let url: String
+        let events: [WebhookEventType]?
+    }
+
+    @Sendable static func webhookDraft(_ body: inout Body) -> WebhookDraft {
+        WebhookDraft(
+            url: body.required("url", .text(1...2_000), "The endpoint: `https://…`"),
+            events: body.optional("events", .list(of: .choice(WebhookEventType.self), 1...20), "The subscribed types.")
+        )
+    }
+
+    @Sendable static func webhookChange(_ body: inout Body) -> Webhooks.Change {
+        var change = Webhooks.Change()
+        change.url = body.change("url", .text(1...2_000))
+        switch body.removableChange("events", .list(of: .choice(WebhookEventType.self), 1...20), "null for everything.")
+        {
+        case .keep: break
+        case .remove: change.eventTypes = .some(nil)
+        case .set(let events): change.eventTypes = events
+        }
+        change.status = body.change("status", .choice(Webhook.Status.self))
+        return change
+    }
+
+    // MARK: Settings
+
+    static let settings = ResponseSchema<Inbox.Preferences>(
+        "NotificationSettings",
+        about: "A user's notification settings.",
+        [
+            .choice("language", Language.allCases.map(\.rawValue)) { $0.chosen.language.rawValue },
+            .text("phone", .orAbsent, "The number for text messages.") { $0.chosen.phone },
+            .flag("phoneConfirmed") { $0.chosen.isPhoneConfirmed },
+            .flag("phoneOptedOut", "Whether the number has replied STOP. It gets only codes until it is confirmed.") {
+                $0.chosen.hasStoppedTexts
+            },
+            .choice("emailStatus", ["active", "bounced"], "`bounced`: the mailbox is unknown; only resets are sent.") {
+                $0.isBounced ? "bounced" : "active"
+            },
+            .member("topics", topics, "The channels of each topic. Mail about account and receipts is always sent.") {
+                $0.chosen
+            },
+        ]
+    )
+
+    private static let topics = ResponseSchema<NoticePreferences>(
+        "Topics",
+        Topic.allCases.map { topic in
+            .member(topic.name, .list(of: .choice(Channel.ofUsers.map(\.name)))) { preferences in
+                let channels = preferences.channels(of: topic)
+                return Channel.ofUsers.filter(channels.contains).map(\.name)
+            }
+        }
+    )
+
+    @Sendable static func settingsChange(_ body: inout Body) -> PreferencesChange {
+        var change = PreferencesChange()
+        change.language = body.change("language", .choice(Language.self))
+        switch body.removableChange("phone", .phone) {
+        case .keep: break
+        case .remove: change.phone = .some(nil)
+        case .set(let phone): change.phone = phone.number
+        }
+        change.topics = body.optional("topics", .object(topicsChange), or: [:])
+        return change
+    }
+
+    @Sendable private static func topicsChange(_ body: inout Body) -> [Topic: Set<Channel>] {
+        var topics: [Topic: Set<Channel>] = [:]
+        for topic in Topic.allCases {
+            let channels = body.change(topic.name, .list(of: .choice(UserChannel.self), 0...Channel.ofUsers.count))
+            if let channels { topics[topic] = Set(channels.map(\.channel)) }
+        }
+        return topics
+    }
+
+    /// A channel that a user may choose.
+    enum UserChannel: NamedCase {
+        case inbox, email, sms, push
+
+        var name: String { channel.name }
+        var channel: Channel {
+            switch self {
+            case .inbox: .inbox
+            case .email: .email
+            case .sms: .sms
+            case .push: .push
+            }
+        }
+    }
+}
+
+extension WebhookEventType: NamedCase {}
+extension Webhook.Status: NamedCase {}
+extension Delivery.Status: NamedCase {}
+extension Channel: NamedCase {}
+extension Language: NamedCase { package var name: String { rawValue } }
+
+/// A phone number with its country code.
+package struct PhoneNumber: ReadFromText {
+    package let number: String
+
+    package init?(_ text: String) {
+        guard let number = PreferencesChange.phoneNumber(text) else { return nil }
+        self.number = number
+    }
+
+    package static let formDescription = "a phone number with a country code, such as +49 30 901820"
+    package static let formSchema = Schema.string(length: 7...40)
+    package static let formExample = "+49 30 901820"
+    package static let formBytes = 1...40
+}
+
+extension Rule where Self == FormRule<PhoneNumber> { package static var phone: Self { Self() } }

@@ -1,0 +1,8 @@
+package import APIPlatform
+
+extension NotificationsCapability: RouteProvider {
+    package static let routeGroups: [any RouteGroup.Type] = [
+        NotificationRoutes.self, PasswordResetRoutes.self, WebhookRoutes.self, DeliveryRoutes.self,
+        MailRoutes.self, PushSubscriptionRoutes.self, QuotaRoutes.self,
+    ]
+}

@@ -1,0 +1,170 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import Hummingbird
+internal import KVStore
+
+/// An organization's webhooks and their deliveries.
+struct WebhookPages: PageGroup {
+    private let platform: Platform
+    private let webhooks: Webhooks
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+        webhooks = platform.notifications.webhooks
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/organizations/{organization}/webhooks", for: .users, show: showAll, send: add),
+            PageRoute("/organizations/{organization}/webhooks/{webhook}", for: .users, show: showOne, send: change),
+        ]
+    }
+
+    private struct Row: Sendable {
+        let link: String
+        let url: String
+        let added: String
+        let isActive: Bool
+        let isPaused: Bool
+
+        init(_ webhook: Webhook) {
+            link = webhook.pagePath
+            url = webhook.url
+            added = webhook.createdAt.consoleText
+            isActive = webhook.status == .active
+            isPaused = webhook.pausedAt != nil
+        }
+    }
+
+    // MARK: Fields
+
+    private struct TypeChoice: Sendable {
+        let name: String
+        let isTicked: Bool
+
+        static func all(in form: Form) -> [TypeChoice] {
+            WebhookEventType.allCases.map { TypeChoice(name: $0.name, isTicked: form.isTicked($0.name)) }
+        }
+    }
+
+    private static func read(_ form: inout Form) -> (url: String, types: [WebhookEventType]?) {
+        let types = WebhookEventType.allCases.filter { form.isTicked($0.name) }
+        return (form.required("url", "URL", .text(1...2_000)), types.isEmpty ? nil : types)
+    }
+
+    // MARK: Listing and adding
+
+    private struct All: Sendable {
+        let webhooks: [Row]
+        let types: [TypeChoice]
+    }
+
+    private func all(_ call: PageCall) async throws -> [Webhook] {
+        let visit = try await OrganizationVisit(call, as: .manager, platform)
+        return try await ListCursor { try await webhooks.list(of: visit.id, by: visit.actor.user, $0) }.collect()
+            .map(\.record)
+    }
+
+    @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
+        let view = All(webhooks: try await all(call).map(Row.init), types: TypeChoice.all(in: call.form))
+        return .page("webhooks", view, title: "Webhooks")
+    }
+
+    @Sendable private func add(_ call: PageCall) async throws -> PageReply {
+        let known = try await all(call)
+        let (url, types) = try call.read(Self.read)
+        // The reply shows the secret and is no redirect, so a reload submits the form again.
+        guard !known.contains(where: { $0.url == url }) else {
+            let detail = "A webhook already has this URL. Open it to change it or to get a new secret."
+            throw call.form.rejecting("url", "URL", detail, status: 409)
+        }
+        return secret(
+            of: try await webhooks.make(url: url, types: types, for: call.id("organization"), by: call.user())
+        )
+    }
+
+    private struct Secret: Sendable {
+        let webhook: Row
+        let secret: String
+    }
+
+    private func secret(of stored: Stored<Webhook>) -> PageReply {
+        let view = Secret(webhook: Row(stored.record), secret: stored.record.secret)
+        return PageReply.page("webhook-secret", view, title: "Signing secret").uncached
+    }
+
+    // MARK: One webhook
+
+    private struct One: Sendable {
+        let webhook: Row
+        let version: String
+        let wasSaved: Bool
+        let types: [TypeChoice]
+        let deliveries: [DeliveryRow]
+        let more: String?
+    }
+
+    private func find(_ call: PageCall) async throws -> Stored<Webhook> {
+        let visit = try await OrganizationVisit(call, as: .manager, platform)
+        let stored = try await webhooks.webhook(call.id("webhook"), by: visit.actor.user)
+        guard stored.record.organization == visit.id else { throw Problem.notFound() }
+        return stored
+    }
+
+    @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
+        let stored = try await find(call)
+        var form = call.form
+        if form.text("step") != "save" {
+            form.put(stored.record.url, for: "url")
+            for type in stored.record.eventTypes ?? [] { form.put("on", for: type.name) }
+        }
+        let page = try await webhooks.deliveries(to: stored.record.id, nil, by: call.user(), call.page(limit: 20))
+        let view = One(
+            webhook: Row(stored.record),
+            version: "\(stored.version.rawValue)",
+            wasSaved: call.query["saved"] != nil,
+            types: TypeChoice.all(in: form),
+            deliveries: page.items.map(DeliveryRow.init),
+            more: call.next(page)
+        )
+        return .page("webhook", view, title: "Webhook", form: form)
+    }
+
+    @Sendable private func change(_ call: PageCall) async throws -> PageReply {
+        let (stored, user) = (try await find(call), try call.user())
+        let id = stored.record.id
+        switch call.form.text("step") {
+        case "test": _ = try await webhooks.test(id, by: user)
+        case "resend": try await DeliveryRow.resend(call) { try await webhooks.redeliver($0, to: id, by: user) }
+        default: return try await edit(stored, call)
+        }
+        return .redirect(stored.record.pagePath + "#deliveries")
+    }
+
+    private func edit(_ stored: Stored<Webhook>, _ call: PageCall) async throws -> PageReply {
+        // This also keeps a reload from replacing the secret twice, which would end the overlap with the one in use.
+        guard call.form.text("version") == "\(stored.version.rawValue)" else { throw DomainError.stale }
+        let (webhook, user) = (stored.record, try call.user())
+        var change = Webhooks.Change()
+        switch call.form.text("step") {
+        case "save":
+            let (url, types) = try call.read(Self.read)
+            (change.url, change.eventTypes) = (url, .some(types))
+        case "enable": change.status = .active
+        case "disable": change.status = .disabled
+        case "secret": return secret(of: try await webhooks.replaceKey(of: webhook.id, by: user))
+        case "delete":
+            try await webhooks.remove(webhook.id, ifVersion: stored.version, by: user)
+            return .redirect("/organizations/\(webhook.organization)/webhooks")
+        default: throw FormRejection(form: call.form.withNotice("Please choose an action"))
+        }
+        _ = try await webhooks.change(webhook.id, change, ifVersion: stored.version, by: user)
+        return .redirect(webhook.pagePath + "?saved=1")
+    }
+}
+
+extension Webhook {
+    fileprivate var pagePath: String { "/organizations/\(organization)/webhooks/\(id)" }
+}

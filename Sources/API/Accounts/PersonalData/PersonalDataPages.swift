@@ -1,0 +1,136 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// Downloading and erasing personal data: one's own, and for admins any user's.
+struct PersonalDataPages: PageGroup {
+    private let requests: PersonalDataRequests
+    private let accounts: Accounts
+
+    init?(_ services: PageServices) {
+        guard let requests = PersonalDataRequests(services.api), let users = services.users else { return nil }
+        self.requests = requests
+        accounts = users.accounts
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/me/data", for: .users, show: showOwn),
+            PageRoute("/me/data/export.json", for: .users) { call in
+                .other(try await requests.export(of: call.session().user, for: call.user()))
+            },
+            PageRoute("/me/data/delete", for: .users, show: showDeletion, send: deleteOwn),
+            PageRoute("/account-deleted", show: showDeleted),
+            PageRoute("/console/personal-data", for: .admins, show: showSearch, send: search),
+            PageRoute("/console/personal-data/{user}", for: .admins, show: showUser, send: eraseUser),
+            PageRoute("/console/personal-data/{user}/export.json", for: .admins) { call in
+                .other(try await requests.export(of: call.id("user"), for: call.user()))
+            },
+        ]
+    }
+
+    // MARK: One's own
+
+    @Sendable private func showOwn(_ call: PageCall) async throws -> PageReply {
+        _ = try call.session()
+        return .page("personal-data", title: tr("Your data"))
+    }
+
+    @Sendable private func showDeletion(_ call: PageCall) async throws -> PageReply {
+        _ = try call.session()
+        return .page("delete-account", title: tr("Delete your account"))
+    }
+
+    @Sendable private func deleteOwn(_ call: PageCall) async throws -> PageReply {
+        let password = try call.read { $0.required("password", tr("Password"), .password(PasswordRule.anyBytes)) }
+        do {
+            _ = try await requests.erase(call.session().user, password: password, address: call.address)
+        } catch let problem as Problem where problem.matches(.wrongPassword) {
+            var form = call.form
+            form.refuse("password", tr("Password"), tr("The password is incorrect."))
+            throw FormRejection(form: form, status: 403)
+        }
+        // The browser keeps pages for its back button.
+        let headers: HTTPFields = [
+            .location: "/account-deleted", .cacheControl: "no-store", .clearSiteData: "\"cache\"",
+        ]
+        var reply = PageReply.other(Response(status: .seeOther, headers: headers))
+        reply.cookie = .remove
+        return reply
+    }
+
+    @Sendable private func showDeleted(_ call: PageCall) async throws -> PageReply {
+        if call.isSignedIn { return .redirect("/me/data") }
+        return ResultView(
+            .lit,
+            tr("Your account has been deleted"),
+            tr("You are signed out everywhere. Your remaining data will be erased within a few minutes."),
+            [.init("/", tr("Go to the home page"))]
+        ).page()
+    }
+
+    // MARK: For admins
+
+    @Sendable private func showSearch(_ call: PageCall) async throws -> PageReply {
+        .page("console-personal-data", title: "Personal data")
+    }
+
+    @Sendable private func search(_ call: PageCall) async throws -> PageReply {
+        let text = try call.read { $0.required("user", "Username or ID", .text(1...64)) }
+        if let id = UserID(text), try await requests.isKnown(id) {
+            return .redirect("/console/personal-data/\(id)")
+        }
+        if let name = Username(text), let found = try await accounts.user(named: name) {
+            return .redirect("/console/personal-data/\(found.record.id)")
+        }
+        var form = call.form
+        form.refuse("user", "Username or ID", "There is no such user. An erased user can be found by ID only.")
+        throw FormRejection(form: form, status: 404)
+    }
+
+    private struct UserView {
+        let id: String
+        let name: String
+        let username: String
+        let email: String
+    }
+
+    @Sendable private func showUser(_ call: PageCall) async throws -> PageReply {
+        let id: UserID = try call.id("user")
+        if let erasure = try await requests.erasure(of: id) {
+            let isRunning = erasure.passStartedAt != nil
+            return ResultView(
+                isRunning ? .waiting : .lit,
+                isRunning ? "The user is being erased" : "The user is erased",
+                "The account is deleted. The books and the issued receipts remain.",
+                [.init("/console/personal-data", "Back")]
+            ).page()
+        }
+        let user = try await accounts.user(id).record
+        let view = UserView(
+            id: "\(id)",
+            name: user.profile.name,
+            username: "\(user.username)",
+            email: user.profile.email
+        )
+        return .page("console-personal-data-user", view, title: "Personal data")
+    }
+
+    @Sendable private func eraseUser(_ call: PageCall) async throws -> PageReply {
+        let id: UserID = try call.id("user")
+        guard call.form.isTicked("confirm") else {
+            var form = call.form
+            form.refuse("confirm", "Confirmation", "Tick the box to confirm that this cannot be undone.")
+            throw FormRejection(form: form)
+        }
+        _ = try await requests.erase(id, by: call.actor())
+        return .redirect("/console/personal-data/\(id)")
+    }
+}
+
+extension MenuEntry {
+    static let personalData = MenuEntry(trKey("Your data"), "/me/data", in: .account, rank: 110)
+}

@@ -1,0 +1,113 @@
+internal import APIKit
+internal import APIPlatform
+internal import DomainPersonalData
+internal import HTTPTypes
+internal import Hummingbird
+
+/// The export and the erasure of a user's data.
+struct PersonalDataRoutes: RouteGroup {
+    static let title = "Personal data"
+    static let about = """
+        Users can download their data and delete their account, and admins can do both for any user. An erasure keeps \
+        the books, which name users by id only, and the receipts that were issued.
+        """
+    static let problems = [balanceRemains, debtRemains, openPayment, unfulfilledSales]
+
+    private static let balanceRemains = ProblemKind("balance-remains", 409, "The account still has money.")
+    private static let debtRemains = ProblemKind("debt-remains", 409, "The account has a debt.")
+    private static let openPayment = ProblemKind("open-payment", 409, "A payment of the account has not finished.")
+    private static let unfulfilledSales = ProblemKind("unfulfilled-sales", 409, "An event with sold tickets is ahead.")
+    private static let obstacles = problems + [OrganizationRoutes.lastOwner, .openOrders, .upgradeNotFinished]
+
+    private let requests: PersonalDataRequests
+
+    init?(_ services: APIServices) {
+        guard let requests = PersonalDataRequests(services) else { return nil }
+        self.requests = requests
+    }
+
+    var routes: [Route] {
+        [
+            Route(
+                .get("/v1/users/me/export"),
+                "Returns all data about the caller.",
+                details: "One consistent snapshot. Password hashes, tokens and other secrets are omitted.",
+                for: .sessions,
+                reply: Self.download(requests)
+            ) { call in
+                try await requests.export(of: call.user(), for: call.user())
+            },
+            Route(
+                .delete("/v1/users/me"),
+                "Deletes the caller's account and erases their data. This cannot be undone.",
+                details: "Ends their sessions and recurring donations, and closes their personal events.",
+                for: .sessions,
+                body: Self.password,
+                reply: Self.erased,
+                problems: [.wrongPassword] + Self.obstacles
+            ) { call in
+                try await requests.erase(call.user(), password: call.body, address: call.address)
+            },
+            Route(
+                .get("/v1/users/{id}/export"),
+                "Returns all data about a user, except their anonymous donations.",
+                for: .admins,
+                reply: Self.download(requests)
+            ) { call in
+                try await requests.export(of: call.id("id"), for: call.user())
+            },
+            Route(
+                .delete("/v1/users/{id}"),
+                "Deletes a user's account and erases their data. This cannot be undone.",
+                details: "Safe to repeat: for an erased user, it searches for remaining data again.",
+                for: .admins,
+                reply: Self.erased,
+                problems: Self.obstacles
+            ) { call in
+                try await requests.erase(call.id("id"), by: call.actor())
+            },
+            Route(
+                .get("/v1/users/{id}/erasure"),
+                "Returns the progress of a user's erasure.",
+                for: .admins,
+                reply: .value(Self.erasure)
+            ) { call in
+                guard let found = try await requests.erasure(of: call.id("id")) else { throw DomainError.notFound }
+                return found
+            },
+        ]
+    }
+
+    @Sendable private static func password(_ body: inout Body) -> String {
+        body.required("password", .password(PasswordRule.anyBytes), "The caller's password.")
+    }
+
+    static func download(_ requests: PersonalDataRequests) -> Reply<Response> {
+        let head: [(String, Schema)] = [("userId", .id), ("exportedAt", .time), ("includesAnonymousDonations", .flag)]
+        let sections = requests.data.sections.map {
+            ($0.name, $0.isList ? .list(of: .object([])) : Schema.any)
+        }
+        let schema = Schema.object((head + sections).map { .init(name: $0, schema: $1, isRequired: true) })
+        let success = ResponseDescription(status: 200, about: "A JSON file.", schema: schema.named("PersonalData"))
+        return Reply([success]) { response, _ in response }
+    }
+
+    static let erased = Reply<Bool>([
+        ResponseDescription(status: 204, about: "The account is deleted and its data is erased."),
+        ResponseDescription(status: 202, about: "The account is deleted. A job erases the rest of its data."),
+    ]) { isComplete, _ in Response(status: isComplete ? .noContent : .accepted) }
+
+    private static let erasure = ResponseSchema<Erasure>(
+        "Erasure",
+        [
+            .id("userId") { $0.user },
+            .choice(
+                "status",
+                ["running", "erased", "finished"],
+                "Ten minutes after `erased`, a last pass removes what concurrent requests wrote. Then it is `finished`."
+            ) { $0.passStartedAt != nil ? "running" : $0.finishedAt == nil ? "erased" : "finished" },
+            .id("requestedBy") { $0.requestedBy }, .time("requestedAt") { $0.requestedAt },
+            .time("finishedAt", .orAbsent) { $0.finishedAt },
+        ]
+    )
+}

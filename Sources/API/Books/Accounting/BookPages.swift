@@ -1,0 +1,136 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import APISpreadsheets
+
+/// A period of the books with its export, the closing of a month, and the account codes.
+struct BookPages: PageGroup {
+    private static let selectors = ["from", "to", "payout"]
+    private static let shownLines = 100
+
+    private let platform: Platform
+    private let budget: MemoryBudget
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+        budget = services.bodies.budget
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute(BooksVisit.path, for: .users, show: showPeriod),
+            PageRoute(BooksVisit.path + "/export", for: .users, show: export),
+            PageRoute(BooksVisit.path + "/close", for: .users, show: showClosing, send: close),
+            PageRoute(BooksVisit.path + "/codes", for: .users, show: showCodes, send: setCodes),
+        ]
+    }
+
+    // MARK: Periods
+
+    /// Returns the running month if the form has an error.
+    private static func selection(_ form: inout Form) -> Books.Selection {
+        if let id = form.text("payout") { return .payout(id) }
+        let (from, to) = (form.optional("from", "From", .date), form.optional("to", "To", .date))
+        if let first = from ?? to, first.year < 1970 { form.refuse("from", "From", "Must be in 1970 or later.") }
+        if let from, let to, to < from { form.refuse("to", "To", "Must not be before the first day.") }
+        return form.faults.isEmpty ? .days(from: from, to: to) : .days(from: nil, to: nil)
+    }
+
+    @Sendable private func showPeriod(_ call: PageCall) async throws -> PageReply {
+        let visit = try await BooksVisit(call, platform)
+        var form = call.prefilledForm(Self.selectors)
+        let summary = try await visit.books.summary(of: Self.selection(&form))
+        var reader = BookLineReader(summary.period, batchSize: Self.shownLines)
+        let lines = try await reader.next()
+        let donors = try await summary.period.donorNames(of: lines)
+        var view = BookPeriodView(summary, payout: form.text("payout"), visit)
+        view.lines = lines.map { BookPeriodView.Line($0, summary.period, donors) }
+        view.hasMoreLines = reader.hasMore
+        form.suggest(summary.period.days.lowerBound.description, for: "from")
+        form.suggest(summary.period.days.upperBound.description, for: "to")
+        return .page("books", view, title: "Books: " + view.heading, form: form)
+    }
+
+    @Sendable private func export(_ call: PageCall) async throws -> PageReply {
+        let visit = try await BooksVisit(call, platform)
+        var form = call.prefilledForm(Self.selectors + ["format", "donors"])
+        let selection = Self.selection(&form)
+        let format = form.optional("format", "Format", .choice(BookExport.Format.self)) ?? .csv
+        guard form.faults.isEmpty else { return .redirect(visit.root + "?" + form.query(Self.selectors)) }
+        let export = BookExport(
+            try await visit.books.export(selection),
+            as: format,
+            withDonors: form.isTicked("donors")
+        )
+        return .other(try export.response(within: budget))
+    }
+
+    // MARK: Closing
+
+    private struct ClosingView: Sendable {
+        let month: String
+        let monthName: String
+        let nextDay: String
+        let lastClosed: String?
+        let isRunning: Bool
+    }
+
+    @Sendable private func showClosing(_ call: PageCall) async throws -> PageReply {
+        let visit = try await BooksVisit(call, platform)
+        let lastClosed = try await ListCursor(visit.books.closedMonths).collect(limit: 1).items.first?.lastDay
+        let typed = call.prefilledForm(["month"]).text("month").flatMap { TypedMonth($0) }
+        let lastDay = (typed?.firstDay ?? visit.today.adding(-1, .month)).lastOfMonth
+        let view = ClosingView(
+            month: String(lastDay.description.prefix(7)),
+            monthName: lastDay.bookMonth,
+            nextDay: lastDay.adding(days: 1).bookDay,
+            lastClosed: lastClosed?.bookMonth,
+            isRunning: visit.today <= lastDay
+        )
+        return .page("books-close", view, title: "Close " + view.monthName)
+    }
+
+    @Sendable private func close(_ call: PageCall) async throws -> PageReply {
+        let visit = try await BooksVisit(call, platform)
+        let day = try call.read { $0.required("month", "Month", FormRule<TypedMonth>()) }.firstDay
+        try await call.repeating { _ = try await visit.books.close(monthOf: day, isEarly: call.form.isTicked("early")) }
+        return .redirect(visit.address(ofMonth: day))
+    }
+
+    // MARK: Account codes
+
+    private struct CodesView: Sendable {
+        struct Field: Sendable {
+            let name: String
+            let label: String
+            let value: String
+            let error: String?
+        }
+
+        let fields: [Field]
+        let isSaved: Bool
+    }
+
+    @Sendable private func showCodes(_ call: PageCall) async throws -> PageReply {
+        let visit = try await BooksVisit(call, platform)
+        let codes = try await visit.books.codes()
+        let fields = BookAccount.allCases.map { account in
+            CodesView.Field(
+                name: account.name,
+                label: account.label,
+                value: (call.request.isRead ? codes[account] : call.form.text(account.name)) ?? "",
+                error: call.form.faults.first { $0.name == account.name }?.detail
+            )
+        }
+        let view = CodesView(fields: fields, isSaved: call.query["saved"] != nil)
+        return .page("books-codes", view, title: "Account codes")
+    }
+
+    @Sendable private func setCodes(_ call: PageCall) async throws -> PageReply {
+        let visit = try await BooksVisit(call, platform)
+        let codes: [BookAccount: String] = BookAccount.allCases.reduce(into: [:]) { $0[$1] = call.form.text($1.name) }
+        try await call.repeating { try await visit.books.setCodes(codes) }
+        return .redirect(visit.root + "/codes?saved=yes")
+    }
+}

@@ -1,0 +1,117 @@
+internal import APIFrame
+internal import APIPlatform
+
+/// The view of the template `books`.
+struct BookPeriodView: Sendable {
+    struct Section: Sendable {
+        let name: String
+        let figures: [BookFigure]
+    }
+
+    struct Line: Sendable {
+        let what: String
+        let details: String
+        let amount: String
+
+        init(_ line: BookLine, _ period: BookPeriod, _ donors: [UInt64: String]) {
+            let isReversal =
+                line.kind == .gift
+                ? line.money.amount < 0
+                : line.money.amount > 0 && [.refund, .chargeback, .fee, .deposit].contains(line.kind)
+            what = CountText.capital(line.kind.name) + (isReversal ? ", reversed" : "")
+            let when = line.bookedOn.bookDay + (line.date == line.bookedOn ? "" : ", for " + line.date.bookDay)
+            details = [
+                when, line.subject.flatMap { donors[$0] }, period.cause(of: line), line.method, line.reference,
+                line.gatewayID,
+            ]
+            .compactMap(\.self).joined(separator: " · ")
+            amount = MoneyText.exact(line.money)
+        }
+    }
+
+    struct Link: Sendable {
+        let address: String
+        let text: String
+    }
+
+    let heading: String
+    let isClosed: Bool
+    let zone: String
+    let accounts: [Section]
+    /// The hidden fields of the export's form.
+    let selectors: [FormField]
+    /// Nil unless a payout ends the period.
+    private(set) var explanation: String?
+    private(set) var neighbours: [Link] = []
+    private(set) var closing: Link?
+    var lines: [Line] = []
+    var hasMoreLines = false
+
+    init(_ summary: BookSummary, payout: String?, _ visit: BooksVisit) {
+        let (first, last) = (summary.period.days.lowerBound, summary.period.days.upperBound)
+        (isClosed, zone) = (summary.period.isClosed, visit.zone.label)
+        let fields = payout.map { [("payout", $0)] } ?? [("from", first.description), ("to", last.description)]
+        selectors = fields.map { FormField(name: $0, value: $1, error: nil) }
+        guard payout == nil else {
+            heading = "Payout of " + last.bookDay
+            accounts = summary.carried.map(Self.section)
+            explanation = Self.explanation(of: summary.period.payout)
+            return
+        }
+        accounts = Self.results(summary) + summary.accounts.filter(\.account.isAsset).map(Self.section)
+        let isMonth = first.day == 1 && last == first.lastOfMonth
+        heading = isMonth ? first.bookMonth : "\(first.bookDay) to \(last.bookDay)"
+        neighbours = [first.adding(-1, .month), last.adding(1, .month)]
+            .filter { $0.year >= 1970 && $0 <= visit.today.adding(1, .month).lastOfMonth }
+            .map { Link(address: visit.address(ofMonth: $0), text: $0.bookMonth) }
+        if isMonth, !isClosed, first <= visit.today {
+            closing = Link(
+                address: "\(visit.root)/close?month=\(first.description.prefix(7))",
+                text: "Close " + heading
+            )
+        }
+    }
+
+    private static func explanation(of payout: Payout?) -> String {
+        guard let payout else {
+            return
+                "The movements of your online money since Stripe’s previous payout. Stripe does not say what a manual payout consists of."
+        }
+        let reference = payout.bankReference.map { ", with the bank reference \($0)" } ?? ""
+        return "\(MoneyText.exact(payout.money)) went to \(payout.bankAccount)\(reference). These are the movements of "
+            + "the event’s \(payout.purse == .gifts ? "gifts" : "ticket money") since the previous payout."
+    }
+
+    private static func results(_ summary: BookSummary) -> [Section] {
+        let all = summary.accounts.filter { !$0.account.isAsset }
+        return Set(all.map(\.currency)).sorted().map { currency in
+            let accounts = all.filter { $0.currency == currency }
+            let sum = BookFigure("Net income", accounts.reduce(0) { $0 - $1.closing }, currency, isSum: true)
+            return Section(
+                name: "Income",
+                figures: accounts.map { BookFigure($0.account.label, -$0.closing, currency) } + [sum]
+            )
+        }
+    }
+
+    private static func section(_ account: BookSummary.Account) -> Section {
+        let (currency, isCarried) = (account.currency, account.account.isCarried)
+        var figures = isCarried ? [BookFigure("Opening balance", account.opening, currency)] : []
+        for kind in BookLine.Kind.allCases {
+            guard let amount = account.movements[kind] else { continue }
+            figures.append(
+                BookFigure(
+                    kind.account == .bank ? CountText.capital(kind.name) + "s" : kind.account.label,
+                    amount,
+                    currency
+                )
+            )
+        }
+        figures.append(BookFigure(isCarried ? "Closing balance" : "Total", account.closing, currency, isSum: true))
+        return Section(name: account.account.label, figures: figures)
+    }
+}
+
+extension BookAccount {
+    fileprivate var isAsset: Bool { isCarried || self == .bank || self == .elsewhere }
+}

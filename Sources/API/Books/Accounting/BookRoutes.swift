@@ -1,0 +1,209 @@
+package import APIKit
+package import APIPlatform
+internal import APISpreadsheets
+
+/// Periods of an organization's books, and their closing.
+package struct BookRoutes: RouteGroup {
+    package static let title = "Books"
+    package static let about = """
+        An organization's online and offline money in double entry, for its managers and owners. The admin role gives \
+        no access. Days are in the organization's time zone. A closed month never changes: later corrections and late \
+        entries are booked on the first open day.
+        """
+    package static let problems = [changed]
+
+    private static let changed = ProblemKind(
+        "books-changed",
+        409,
+        "The books changed while the month was being closed."
+    )
+    private static let path = "/v1/organizations/{id}"
+    private static let from = QueryParameter(
+        "from",
+        .date,
+        "The first booking day. Defaults to the first of the month."
+    )
+    private static let to = QueryParameter("to", .date, "The last booking day. Defaults to the last of the month.")
+    private static let payout = QueryParameter(
+        "payout",
+        .bytes(1...255, example: "po_1"),
+        "In place of days: the id of a paid payout, or of the gateway's. Selects the movements since the previous one."
+    )
+    private static let donors = QueryParameter("donors", .flag, "Adds donors' present names, which can change later.")
+
+    private let platform: Platform
+
+    package init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+    }
+
+    package var routes: [Route] { periods + closings + accountCodes }
+
+    private var periods: [Route] {
+        let summary = Route(
+            .get(Self.path + "/books"),
+            "Returns the opening balances, movements and closing balances of a period.",
+            for: .users(foreign: 403),
+            query: [Self.from, Self.to, Self.payout],
+            reply: .value(Self.summary),
+            problems: [.balanceLimit]
+        ) { call in
+            try await platform.books(call).summary(of: Self.selection(call))
+        }
+        return [summary, export("csv", .csv, as: "text/csv"), export("journal", .hledger, as: "text/plain")]
+    }
+
+    private func export(_ suffix: String, _ format: BookExport.Format, as mediaType: String) -> Route {
+        Route(
+            .get(Self.path + "/books." + suffix),
+            "Exports a period \(format == .csv ? "as CSV" : "for hledger"), oldest first. The activity log records it.",
+            for: .users(foreign: 403),
+            query: [Self.from, Self.to, Self.payout, Self.donors],
+            reply: .bookExport(mediaType: mediaType),
+            problems: [.balanceLimit]
+        ) { call in
+            let hasDonors = try call.parameter(Self.donors) ?? false
+            return BookExport(
+                try await platform.books(call).export(Self.selection(call)),
+                as: format,
+                withDonors: hasDonors
+            )
+        }
+    }
+
+    private var closings: [Route] {
+        [
+            Route(
+                .get(Self.path + "/closed-months"),
+                "Lists the closings, newest first.",
+                for: .users(foreign: 403),
+                reply: .page(Self.closedMonth)
+            ) { call in
+                try await platform.books(call).closedMonths(call.page)
+            },
+            Route(
+                .post(Self.path + "/closed-months"),
+                "Closes a month and all earlier ones, for good. Idempotent.",
+                for: .users(foreign: 403),
+                body: Self.closing,
+                reply: .value(Self.closedMonth),
+                problems: [Self.changed, .balanceLimit, .upgradeNotFinished]
+            ) { call in
+                try await platform.books(call).close(monthOf: call.body.month.firstDay, isEarly: call.body.isEarly)
+            },
+        ]
+    }
+
+    private var accountCodes: [Route] {
+        [
+            Route(
+                .get(Self.path + "/account-codes"),
+                "Returns the codes that exports give to the accounts.",
+                for: .users(foreign: 403),
+                reply: .value(Self.codes)
+            ) { call in
+                try await platform.books(call).codes()
+            },
+            Route(
+                .put(Self.path + "/account-codes"),
+                "Replaces the account codes. Closed months keep theirs.",
+                for: .users(foreign: 403),
+                body: Self.newCodes,
+                reply: .value(Self.codes),
+                problems: [.upgradeNotFinished]
+            ) { call in
+                try await platform.books(call).setCodes(call.body)
+                return call.body
+            },
+        ]
+    }
+
+    // MARK: Requests
+
+    private static func selection(_ call: Call<Void>) throws -> Books.Selection {
+        let (first, last) = (try call.parameter(from), try call.parameter(to))
+        guard let id = try call.parameter(payout) else { return .days(from: first, to: last) }
+        guard first == nil, last == nil else {
+            throw DomainError.invalid("/payout", "not-allowed", "cannot be combined with from or to")
+        }
+        return .payout(id)
+    }
+
+    @Sendable private static func closing(_ body: inout Body) -> (month: TypedMonth, isEarly: Bool) {
+        let month = body.required("month", FormRule<TypedMonth>())
+        let about = "Allows the running month. The rest of it is then booked on the first of the next."
+        return (month, body.optional("early", .rareFlag, about) ?? false)
+    }
+
+    @Sendable private static func newCodes(_ body: inout Body) -> [BookAccount: String] {
+        BookAccount.allCases.reduce(into: [:]) {
+            $0[$1] = body.optional($1.name, .text(Books.codeCharacters))
+        }
+    }
+
+    // MARK: Responses
+
+    private static let accountNames = BookAccount.allCases.map(\.name)
+
+    private static let summary = ResponseSchema<BookSummary>(
+        "BookSummary",
+        [
+            .member("from", .date) { $0.period.days.lowerBound }, .member("to", .date) { $0.period.days.upperBound },
+            .flag("closed") { $0.period.isClosed }, .member("accounts", .list(of: account)) { $0.accounts },
+        ]
+    )
+
+    private static let account = ResponseSchema<BookSummary.Account>(
+        "BookAccount",
+        about: "Amounts are in minor units. A debit balance is positive, so income is negative.",
+        [
+            .choice("account", accountNames) { $0.account.name }, .text("code", .orNull) { $0.code },
+            .currency("currency") { $0.currency },
+            .integer("opening", "0 for all accounts but `online` and `undeposited`.") { $0.opening },
+            .integer("debits") { $0.debits }, .integer("credits") { $0.credits }, .integer("closing") { $0.closing },
+        ]
+    )
+
+    private static let closedMonth = ResponseSchema<ClosedMonth>(
+        "ClosedMonth",
+        [
+            .text("month", "The last month that it covers, such as `2026-11`.") { $0.month },
+            .time("closedAt") { $0.closedAt },
+            .member("balances", .list(of: balance)) { $0.balances },
+        ]
+    )
+
+    private static let balance = ResponseSchema<ClosedMonth.Balance>(
+        "ClosingBalance",
+        [
+            .choice("account", accountNames) { $0.account.name }, .integer("amount") { $0.money.amount },
+            .currency("currency") { $0.money.currency },
+        ]
+    )
+
+    private static let codes = ResponseSchema<[BookAccount: String]>(
+        "AccountCodes",
+        BookAccount.allCases.map { account in .text(account.name, .orAbsent) { $0[account] } }
+    )
+}
+
+/// A month in a request.
+package struct TypedMonth: ReadFromText {
+    package static var formDescription: String { "a month such as 2020-11" }
+    package static var formSchema: Schema { .string(pattern: "^[0-9]{4}-(0[1-9]|1[0-2])$", words: "month") }
+    package static var formExample: String { "2020-11" }
+    package static var formBytes: ClosedRange<Int> { 0...4_096 }
+
+    package let firstDay: CalendarDate
+
+    package init?(_ text: String) {
+        guard let day = CalendarDate(text + "-01") else { return nil }
+        firstDay = day
+    }
+}
+
+extension Platform {
+    /// Returns the books of the organization in the path.
+    func books(_ call: Call<some Sendable>) throws -> Books { try Books(of: call.id("id"), for: call.user(), services) }
+}

@@ -1,0 +1,55 @@
+internal import APIFrame
+internal import APIPlatform
+
+/// A treasurer's visit to the books of the organization in the path.
+package struct BooksVisit: Sendable {
+    package static let path = "/organizations/{organization}/books"
+
+    private let organization: OrganizationVisit
+    let books: Books
+    let zone: NamedTimeZone
+    let today: CalendarDate
+
+    init(_ call: PageCall, _ platform: Platform) async throws {
+        organization = try await OrganizationVisit(call, as: .manager, platform)
+        books = Books(of: organization.id, for: try call.user(), platform.services)
+        zone = NamedTimeZone(storedOrUTC: organization.identity?.profile.timeZone)
+        today = zone.date(at: platform.services.now)
+    }
+
+    var root: String { organization.home + "/books" }
+
+    func address(ofMonth day: CalendarDate) -> String { "\(root)?from=\(day.start(of: .month))" }
+}
+
+/// A row of the partial `book-figures`.
+struct BookFigure: Sendable {
+    let label: String
+    let amount: String
+    let isSum: Bool
+
+    init(_ label: String, _ amount: Int64, _ currency: Currency, isSum: Bool = false) {
+        self.label = label
+        self.amount = MoneyText.exact(Money(amount, currency))
+        self.isSum = isSum
+    }
+}
+
+extension CalendarDate {
+    var bookMonth: String { "\(monthName) \(year)" }
+    var bookDay: String { "\(day) \(bookMonth)" }
+}
+
+extension BookAccount {
+    var label: String {
+        switch self {
+        case .online: "Held by this site"
+        case .undeposited: "Cheques and cash in hand"
+        case .bank: "Your bank"
+        case .elsewhere: "Received elsewhere"
+        case .fees: "Card fees"
+        case .adjustments: "Debts written off"
+        case .gifts, .tickets, .refunds, .chargebacks: CountText.capital(name)
+        }
+    }
+}

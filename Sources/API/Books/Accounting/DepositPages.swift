@@ -1,0 +1,133 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+
+/// Grouping cheques and cash into deposits.
+struct DepositPages: OrganizerPageGroup {
+    let lookup: OrganizerLookup
+
+    var routes: [PageRoute] {
+        [
+            PageRoute(BooksVisit.path + "/deposits", for: .users, show: showAll, send: record),
+            PageRoute(BooksVisit.path + "/deposits/{deposit}", for: .users, show: showOne, send: cancel),
+        ]
+    }
+
+    private struct GiftRow: Sendable {
+        let id: String
+        let who: String
+        let details: String
+        let amount: String
+        var isTicked = false
+        var returned: String?
+
+        init(_ id: UInt64, _ money: Money, _ gift: ReceivedGift?) {
+            self.id = "\(id)"
+            who = gift == nil ? "A gift that was removed" : gift?.donor?.name ?? "Anonymous"
+            details = [gift?.date.bookDay, gift?.cause, gift?.method, gift?.reference].compactMap(\.self).joined(
+                separator: " · "
+            )
+            amount = MoneyText.exact(money)
+        }
+
+        init(_ sale: OfflineSale, from name: String?) {
+            id = sale.id.description
+            who = name ?? "A former guest"
+            details = [sale.date.bookDay, "tickets", sale.method.name, sale.reference].compactMap(\.self).joined(
+                separator: " · "
+            )
+            amount = MoneyText.exact(sale.money)
+        }
+    }
+
+    private struct DepositRow: Sendable {
+        let id: String
+        let day: String
+        let reference: String?
+        let amount: String
+        let isCancelled: Bool
+
+        init(_ deposit: Deposit) {
+            (id, day, reference) = (deposit.id.description, deposit.date.bookDay, deposit.reference)
+            (amount, isCancelled) = (MoneyText.exact(deposit.total), deposit.isCancelled)
+        }
+    }
+
+    // MARK: All deposits
+
+    private struct ListView: Sendable {
+        let gifts: [GiftRow]
+        let moreGifts: String?
+        let deposits: [DepositRow]
+        let moreDeposits: String?
+    }
+
+    @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
+        let visit = try await BooksVisit(call, platform)
+        let gifts = try await visit.books.undepositedGifts(
+            call.page(ofList: "gifts", limit: Deposit.giftCounts.upperBound)
+        )
+        let deposits = try await visit.books.deposits(call.page(ofList: "deposits", limit: 30))
+        var form = call.form
+        form.suggest(visit.today.description, for: "date")
+        let sales = try await visit.books.undepositedSales(limit: Deposit.giftCounts.upperBound)
+        var rows = sales.map { GiftRow($0.sale, from: $0.name) } + gifts.items.map { GiftRow($0.id, $0.money, $0) }
+        for index in rows.indices { rows[index].isTicked = form.isTicked("gift-\(rows[index].id)") }
+        let view = ListView(
+            gifts: rows,
+            moreGifts: call.next(gifts, ofList: "gifts"),
+            deposits: deposits.items.map { DepositRow($0) },
+            moreDeposits: call.next(deposits, ofList: "deposits")
+        )
+        return .page("books-deposits", view, title: "Deposits", form: form)
+    }
+
+    @Sendable private func record(_ call: PageCall) async throws -> PageReply {
+        let visit = try await BooksVisit(call, platform)
+        let draft = try call.read { form in
+            let gifts = form.names(like: "gift-*").compactMap { OfflineGiftID(String($0.dropFirst("gift-".count))) }
+            if gifts.isEmpty { form.refuse("giftIds", "Gifts", "Tick at least one.") }
+            return Deposit.Draft(
+                date: form.required("date", "Paid in on", .date),
+                reference: form.optional("reference", "Reference", .text(Deposit.referenceCharacters)),
+                gifts: gifts
+            )
+        }
+        let key = try call.formKey(for: .recordDeposit.with(visit.books.organization))
+        let response = try await call.runIdempotent {
+            try await visit.books.record(draft, once: key, answer: DepositRoutes.created)
+        }
+        return .redirect("\(visit.root)/deposits/\(try response.made(DepositID.self))")
+    }
+
+    // MARK: One deposit
+
+    private struct DepositView: Sendable {
+        let deposit: DepositRow
+        let gifts: [GiftRow]
+    }
+
+    @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
+        let visit = try await BooksVisit(call, platform)
+        let deposit = try await visit.books.deposit(call.id("deposit"))
+        let gifts = try await visit.books.gifts(in: deposit)
+        let sales = try await visit.books.sales(in: deposit)
+        let rows = deposit.items.map { item in
+            let id = item.gift.rawValue
+            var row = GiftRow(id, Money(item.amount, deposit.total.currency), gifts.first { $0.id == id })
+            if let found = sales.first(where: { $0.sale.id.rawValue == id }) {
+                row = GiftRow(found.sale, from: found.name)
+            }
+            row.returned = item.returnedOn?.bookDay
+            return row
+        }
+        let view = DepositView(deposit: DepositRow(deposit), gifts: rows)
+        return .page("books-deposit", view, title: "Deposit of " + deposit.date.bookDay)
+    }
+
+    @Sendable private func cancel(_ call: PageCall) async throws -> PageReply {
+        let visit = try await BooksVisit(call, platform)
+        try await call.repeating { _ = try await visit.books.cancel(call.id("deposit")) }
+        return .redirect(visit.root + "/deposits")
+    }
+}

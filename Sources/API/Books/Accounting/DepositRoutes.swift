@@ -1,0 +1,121 @@
+package import APIKit
+package import APIPlatform
+
+package struct DepositRoutes: RouteGroup {
+    package static let title = "Deposits"
+    package static let about = """
+        A deposit groups offline gifts by cheque or cash that were paid in together. For managers and owners. Voiding a \
+        deposited gift books its return by the bank, and leaves the deposit's amount as it was.
+        """
+    package static let problems = [alreadyDeposited]
+
+    private static let alreadyDeposited = ProblemKind("already-deposited", 409, "A gift is in another deposit.")
+    private static let path = Endpoint.recordDeposit.path
+
+    private let platform: Platform
+
+    package init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+    }
+
+    package var routes: [Route] { reads + changes }
+
+    private var reads: [Route] {
+        [
+            Route(
+                .get("/v1/organizations/{id}/undeposited-gifts"),
+                "Lists the cheques and cash that are in no deposit, latest first.",
+                for: .users(foreign: 403),
+                reply: .page(Self.undeposited)
+            ) { call in
+                try await platform.books(call).undepositedGifts(call.page)
+            },
+            Route(
+                .get(Self.path),
+                "Lists the deposits, the last recorded first.",
+                for: .users(foreign: 403),
+                reply: .page(Self.deposit)
+            ) { call in
+                try await platform.books(call).deposits(call.page)
+            },
+            Route(
+                .get(Self.path + "/{deposit}"),
+                "Returns a deposit.",
+                for: .users(foreign: 403),
+                reply: .value(Self.deposit)
+            ) { call in
+                try await platform.books(call).deposit(call.id("deposit"))
+            },
+        ]
+    }
+
+    private var changes: [Route] {
+        [
+            Route(
+                .recordDeposit,
+                "Records a deposit of gifts in one currency.",
+                for: .users(foreign: 403),
+                key: .optional,
+                body: Self.draft,
+                reply: .recorded(Self.deposit),
+                problems: [Self.alreadyDeposited, .upgradeNotFinished]
+            ) { call in
+                try await platform.books(call).record(call.body, once: call.key, answer: Self.created)
+            },
+            Route(
+                .post(Self.path + "/{deposit}/cancel"),
+                "Cancels a deposit, so that its gifts can be deposited again. Idempotent.",
+                for: .users(foreign: 403),
+                reply: .value(Self.deposit),
+                problems: [.upgradeNotFinished]
+            ) { call in
+                try await platform.books(call).cancel(call.id("deposit"))
+            },
+        ]
+    }
+
+    @Sendable private static func draft(_ body: inout Body) -> Deposit.Draft {
+        Deposit.Draft(
+            date: body.required("date", .date, "The day on which it was paid in."),
+            reference: body.optional("reference", .text(Deposit.referenceCharacters), "Such as the slip's number."),
+            gifts: body.required(
+                "giftIds",
+                .list(of: .id(OfflineGiftID.self), Deposit.giftCounts, unit: "gifts"),
+                "Offline gifts, and the reservations of offline sales."
+            )
+        )
+    }
+
+    package static func created(_ new: Deposit) -> RecordedResponse {
+        deposit.recorded(new, location: "/v1/organizations/\(new.organization)/deposits/\(new.id)")
+    }
+
+    private static let deposit = ResponseSchema<Deposit>(
+        "Deposit",
+        [
+            .id("id") { $0.id }, .member("date", .date) { $0.date }, .text("reference", .orNull) { $0.reference },
+            .integer("amount") { $0.total.amount }, .currency("currency") { $0.total.currency },
+            .flag("cancelled") { $0.isCancelled }, .member("gifts", .list(of: item)) { $0.items },
+        ]
+    )
+
+    private static let item = ResponseSchema<Deposit.Item>(
+        "DepositedGift",
+        [.id("id") { $0.gift }, .integer("amount") { $0.amount }, .date("returnedOn", .orAbsent) { $0.returnedOn }]
+    )
+
+    private static let undeposited = ResponseSchema<ReceivedGift>(
+        "UndepositedGift",
+        [
+            .member("id", .id) { $0.id }, .member("date", .date) { $0.date },
+            .choice("method", ["cash", "cheque"]) { $0.method },
+            .integer("amount") { $0.money.amount }, .currency("currency") { $0.money.currency },
+            .text("donorName", .orNull) { $0.donor?.name }, .text("reference", .orNull) { $0.reference },
+        ]
+    )
+}
+
+extension Endpoint {
+    package static let recordDeposit = Endpoint.post("/v1/organizations/{id}/deposits")
+}

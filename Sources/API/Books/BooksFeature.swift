@@ -1,0 +1,12 @@
+package import APIFrame
+
+package enum BooksFeature: PageFeature {
+    package static let files = EmbeddedFiles.all
+    package static let pageGroups: [any PageGroup.Type] = [
+        BookPages.self, BookPayoutPages.self, DepositPages.self, ClerkPages.self, CommitmentPages.self,
+        OwnCommitmentPages.self, PDFPages.self, ContactPages.self, DonorListPages.self, DonorRecordPages.self,
+        GiftImportPages.self, OfflineGiftPages.self, OrganizerMessagePages.self, DeclarationPages.self,
+        GiftAidClaimPages.self, GiftAidExclusionPages.self, OwnDeclarationPages.self, ReceiptPages.self,
+        ReceiptSettingsPages.self, StatementPages.self,
+    ]
+}

@@ -1,0 +1,154 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import DomainCommitments
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// The clerk's page: a level, and paddle numbers typed one after another. It works as a plain form; `paddles.js` queues
+/// the entries, so that typing never waits for the network.
+struct ClerkPages: PageGroup {
+    private static let entriesShown = 30
+
+    private let platform: Platform
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/events/{event}/paddles", for: .users, keeping: ["amount"], show: show, send: send).inEnglish,
+            PageRoute("/events/{event}/paddles/name", for: .users, show: showName).inEnglish,
+        ]
+    }
+
+    private struct View: Sendable {
+        struct Row: Sendable {
+            let id: String
+            let paddle: Int64
+            let who: String
+            let amount: String
+            let state: String?
+        }
+
+        let event: String
+        let name: String
+        let sign: String
+        let promised: String
+        let result: String
+        let hasLevel: Bool
+        let entries: [Row]
+        let more: String?
+    }
+
+    private func event(_ call: PageCall) async throws -> Event {
+        try await platform.tickets.doors.requireStaff(call.user(), of: call.id("event"))
+        return try await platform.events.event(call.id("event")).record
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let event = try await event(call)
+        let page = try await platform.commitments.list(
+            of: event.id,
+            for: call.user(),
+            call.page(limit: Self.entriesShown)
+        )
+        let raise = try await PaddleRaise(of: event.id, in: platform.services.database.snapshot())
+        let view = View(
+            event: event.id.description,
+            name: event.details.name,
+            sign: MoneyText.sign(event.currency),
+            promised: MoneyText.short(Money(raise.promised, event.currency)),
+            result: call.request.isRead ? try await result(call, event) : "",
+            hasLevel: call.form.text("amount") != nil,
+            entries: page.items.map { listed in
+                View.Row(
+                    id: listed.commitment.id.description,
+                    paddle: listed.commitment.paddle,
+                    who: listed.name ?? "No name",
+                    amount: MoneyText.short(listed.money),
+                    state: listed.commitment.status == .open ? nil : listed.commitment.label.state
+                )
+            },
+            more: call.next(page)
+        )
+        return .page("clerk", view, title: "Paddles: " + event.details.name)
+    }
+
+    /// Describes the outcome of the submission that redirected here.
+    private func result(_ call: PageCall, _ event: Event) async throws -> String {
+        if call.query["undone"] != nil { return "The entry is undone." }
+        guard let number = (call.query["entered"] ?? call.query["known"]).flatMap({ Int64($0) }),
+            let amount = call.form.text("amount").flatMap({ MoneyText.amount($0, in: event.currency) })
+        else { return "" }
+        let what =
+            "\(number), \(try await name(ofPaddle: number, call)): \(MoneyText.short(Money(amount, event.currency)))"
+        return what + (call.query["known"] == nil ? " entered." : " was already entered, and counts once.")
+    }
+
+    private func name(ofPaddle number: Int64, _ call: PageCall) async throws -> String {
+        do {
+            return try await platform.commitments.name(ofPaddle: number, at: call.id("event"), for: call.user())
+                ?? "No name"
+        } catch let error as DomainError where error.kind == .invalid {
+            return "No party has this paddle"
+        }
+    }
+
+    @Sendable private func showName(_ call: PageCall) async throws -> PageReply {
+        let name = try await name(ofPaddle: call.query["paddle"].flatMap { Int64($0.trimmed) } ?? 0, call)
+        return .other(.json(JSON.object([("name", .string(name))]), headers: [.cacheControl: "no-store"]))
+    }
+
+    @Sendable private func send(_ call: PageCall) async throws -> PageReply {
+        let event = try await event(call)
+        let page = "/events/\(event.id)/paddles?amount=\(URLText.encoded(call.form.text("amount") ?? ""))"
+        return try await call.confirming("We are saving the entry") {
+            guard let id = call.form.text("undo").flatMap({ CommitmentID($0) }) else {
+                return .redirect(page + (try await enter(call, event)))
+            }
+            let key = try call.key(for: .undoCommitment.with(event.id).with(id), nil)
+            _ = try await call.runIdempotent {
+                try await platform.commitments.undo(
+                    id,
+                    at: event.id,
+                    by: call.user(),
+                    once: key,
+                    answer: CommitmentSchemas.changed
+                )
+            }
+            return .redirect(page + "&undone")
+        }
+    }
+
+    /// - Returns: The query that reports the entry.
+    private func enter(_ call: PageCall, _ event: Event) async throws -> String {
+        let (amount, paddle) = try call.read { form in
+            if form.text("amount") == nil {
+                form.refuse("amount", "Level", "Please enter the amount that is being asked for.")
+            }
+            return (
+                form.amount("amount", "Level", in: event.currency) ?? 1,
+                form.requiredNumber("paddle", "Paddle", Paddle.numbers)
+            )
+        }
+        let key = try call.key(
+            for: .enterCommitment.with(event.id),
+            choosing: .array([.integer(paddle), .integer(amount)])
+        )
+        let response = try await call.runIdempotent {
+            try await platform.commitments.enter(
+                paddle: paddle,
+                amount: amount,
+                at: event.id,
+                by: call.user(),
+                once: key,
+                answer: CommitmentSchemas.entered
+            )
+        }
+        return (response.status == 201 ? "&entered=" : "&known=") + "\(paddle)"
+    }
+}

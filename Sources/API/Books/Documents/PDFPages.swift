@@ -1,0 +1,48 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIKit
+internal import APIPlatform
+internal import HTTPTypes
+internal import Hummingbird
+
+/// Serves the API's receipts, statements and tickets to browser sessions.
+struct PDFPages: PageGroup {
+    private let pdfRoutes: [String: Route]
+    private let dependencies: RouteDependencies
+
+    init?(_ services: PageServices) {
+        guard let papers = PDFRoutes(services.api), let statements = StatementRoutes(services.api),
+            let receipts = ReceiptRoutes(services.api), let claims = GiftAidClaimRoutes(services.api)
+        else { return nil }
+        let found = (papers.routes + statements.routes + receipts.routes + claims.routes)
+            .filter { $0.operation.method == .get }
+        pdfRoutes = Dictionary(uniqueKeysWithValues: found.map { ($0.operation.path, $0) })
+        dependencies = RouteDependencies(bodies: services.bodies, timestamps: nil)
+    }
+
+    var routes: [PageRoute] {
+        [
+            pdfRoute("/me/gifts/{donation}/receipt.pdf", .donationReceipt, guests: .object(.donation)),
+            pdfRoute("/receipts/{transaction}/receipt.pdf", .transactionReceipt),
+            pdfRoute("/me/statements/{organization}/statement.pdf", .donorStatement, guests: .address),
+            pdfRoute("/organizations/{organization}/statements/{contact}/statement.pdf", .contactStatement),
+            pdfRoute("/organizations/{organization}/receipts/{number}/receipt.pdf", .printedReceipt),
+            pdfRoute("/organizations/{organization}/receipts.csv", .exportReceipts),
+            pdfRoute(GiftAidVisit.path + "/claims/{claim}/schedule.csv", .exportGiftAid),
+            pdfRoute("/reservations/{reservation}/receipt.pdf", .reservationReceipt, guests: .object(.reservation)),
+            pdfRoute("/tickets/{ticket}/ticket.pdf", .printedTicket, guests: .object(.ticket)),
+        ]
+    }
+
+    private func pdfRoute(_ path: String, _ route: Endpoint, guests: GuestPageAccess? = nil) -> PageRoute {
+        PageRoute(path, for: .users, guests: guests) { call in
+            guard let respond = pdfRoutes[route.path]?.respond else { throw Problem.notFound() }
+            // The routes below `/v1/organizations` name this parameter `id`.
+            var context = call.context
+            if route.path.hasPrefix("/v1/organizations/{id}") {
+                context.coreContext.parameters["id"] = call.part("organization")[...]
+            }
+            return .other(try await respond(call.request, context, dependencies))
+        }
+    }
+}

@@ -1,0 +1,127 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import KVStore
+
+/// Adds and deletes contacts, and corrects any donor.
+struct ContactPages: PageGroup {
+    private static let path = "/organizations/{organization}/contacts"
+
+    private let platform: Platform
+    private let contacts: DonorContacts
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+        contacts = platform.donorContacts
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute(Self.path + "/new", for: .users, show: showNew, send: create),
+            PageRoute(Self.path + "/{contact}", for: .users, show: show, send: change),
+            PageRoute(Self.path + "/{contact}/delete", for: .users, show: showDeleting, send: delete),
+        ]
+    }
+
+    private struct View {
+        /// Nil for a new contact.
+        var link: String?
+        var who: String?
+        var isUser = false
+    }
+
+    @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
+        _ = try await DonorsVisit(call, platform)
+        return .page("contact-form", View(), title: "Add a contact")
+    }
+
+    @Sendable private func create(_ call: PageCall) async throws -> PageReply {
+        let organization: OrganizationID = try call.id("organization")
+        let (details, key) = (
+            try call.read { $0.contactDetails() }, try call.formKey(for: .createContact.with(organization))
+        )
+        return try await call.confirming("We are adding the contact") {
+            let response = try await call.runIdempotent {
+                try await contacts.create(details, in: organization, by: call.user(), once: key) {
+                    OfflineGiftSchemas.created($0, in: organization)
+                }
+            }
+            return .redirect("/organizations/\(organization)/donors/\(try response.made(DonorID.self))")
+        }
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let visit = try await DonorsVisit(call, platform)
+        let id = try call.id("contact", as: DonorID.self).rawValue
+        let donor = try await platform.donorLists.donor(id, of: visit.organization, for: visit.user).whole
+        let view = View(
+            link: "\(visit.root)/contacts/\(donor.id)",
+            isUser: donor.kind != .contact
+        )
+        var form = call.form
+        if call.request.isRead { form.suggest(donor.details) }
+        return .page("contact-form", view, title: "Edit a donor", form: form)
+    }
+
+    @Sendable private func change(_ call: PageCall) async throws -> PageReply {
+        let (id, organization): (DonorID, OrganizationID) = (try call.id("contact"), try call.id("organization"))
+        let details = try call.read { $0.contactDetails() }
+        return try await call.confirming("We are saving the contact") {
+            try await call.repeating {
+                try await platform.donorDirectory.correct(id, of: organization, by: call.user()) { known in
+                    let consent = known.consent
+                    known = details
+                    known.consent = consent
+                    known.allowsContact = details.allowsContact
+                }
+            }
+            return .redirect("/organizations/\(organization)/donors/\(id)")
+        }
+    }
+
+    @Sendable private func showDeleting(_ call: PageCall) async throws -> PageReply {
+        let visit = try await DonorsVisit(call, platform)
+        let contact = try await contacts.contact(call.id("contact"), of: visit.organization, for: visit.user).record
+        guard contact.kind == .contact else { throw Problem.notFound() }
+        let view = View(
+            link: "\(visit.root)/contacts/\(contact.id)",
+            who: contact.details.name
+        )
+        return .page("delete-contact", view, title: "Delete this contact?")
+    }
+
+    @Sendable private func delete(_ call: PageCall) async throws -> PageReply {
+        let (id, organization): (DonorID, OrganizationID) = (try call.id("contact"), try call.id("organization"))
+        return try await call.confirming("We are deleting the contact") {
+            try await call.repeating { try await contacts.delete(id, of: organization, by: call.user()) }
+            return .redirect("/organizations/\(organization)/donors?deleted")
+        }
+    }
+}
+
+/// The fields of the partial `contact-fields`.
+extension Form {
+    mutating func contactDetails() -> ContactDetails {
+        var details = ContactDetails(
+            name: required("name", "Name", OfflineGiftSchemas.name),
+            email: optional("email", "Email address", OfflineGiftSchemas.email),
+            address: optional("address", "Postal address", OfflineGiftSchemas.address),
+            allowsContact: isTicked("allowsContact")
+        )
+        details.firstName = optional("firstName", "First name", OfflineGiftSchemas.name)
+        details.lastName = optional("lastName", "Last name", OfflineGiftSchemas.name)
+        details.isCompany = isTicked("company")
+        return details
+    }
+
+    mutating func suggest(_ details: ContactDetails) {
+        suggest(details.name, for: "name")
+        suggest(details.firstName, for: "firstName")
+        suggest(details.lastName, for: "lastName")
+        suggest(details.isCompany ? "yes" : nil, for: "company")
+        suggest(details.email, for: "email")
+        suggest(details.address, for: "address")
+        suggest(details.allowsContact ? "yes" : nil, for: "allowsContact")
+    }
+}

@@ -1,0 +1,279 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIKit
+internal import APIPlatform
+internal import APISpreadsheets
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// An organization's lists of gifts and donors, their exports, and the page of one donor.
+struct DonorListPages: PageGroup {
+    private static let path = "/organizations/{organization}"
+    private static let pageSize = 50
+    private static let filters = ["q", "event", "source", "from", "to"]
+
+    private let platform: Platform
+    private let lists: DonorLists
+    private let budget: MemoryBudget
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+        lists = platform.donorLists
+        budget = services.bodies.budget
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute(Self.path + "/gifts", for: .users, show: showGifts),
+            PageRoute(Self.path + "/gifts.csv", for: .users, show: exportGifts),
+            PageRoute(Self.path + "/donors", for: .users, show: showDonors),
+            PageRoute(Self.path + "/donors.csv", for: .users, show: exportDonors),
+            PageRoute(Self.path + "/donors/{donor}", for: .users, show: showDonor),
+            PageRoute("/organize/{event}/donors/{page}", for: .users, show: leadFromEvent),
+        ]
+    }
+
+    /// Leads from an event's pages to its organization's, with the event chosen.
+    @Sendable private func leadFromEvent(_ call: PageCall) async throws -> PageReply {
+        let event = try await platform.events.event(call.id("event")).record
+        let visit = try await DonorsVisit(call, platform, of: event.organizationID)
+        let pages = [
+            "list": "gifts?event=", "record": "offline-gifts/new?event=", "import": "imports?event=",
+            "thank": "messages?to=donors-", "write": "messages?to=tickets-",
+        ]
+        guard let page = pages[call.part("page")] else { throw Problem.notFound() }
+        return .redirect("\(visit.root)/\(page)\(event.id)")
+    }
+
+    // MARK: Gifts
+
+    private struct GiftsView {
+        let causes: [DonorsOption]
+        let gifts: [ReceivedGiftRow]
+        let sum: String?
+        let isNarrowed: Bool
+        let isFiltered: Bool
+        let export: String
+        let more: String?
+    }
+
+    @Sendable private func showGifts(_ call: PageCall) async throws -> PageReply {
+        let visit = try await DonorsVisit(call, platform)
+        var form = call.prefilledForm(Self.filters)
+        let filter = Self.filter(&form, visit)
+        let page = try await lists.gifts(
+            of: visit.organization,
+            filter,
+            call.page(limit: Self.pageSize),
+            for: visit.user
+        )
+        let query = form.query(Self.filters)
+        let view = GiftsView(
+            causes: visit.overview.events.map {
+                DonorsOption(value: $0.id.description, text: $0.details.name, isChosen: $0.id == filter.event)
+            },
+            gifts: page.items.map { ReceivedGiftRow($0, visit) },
+            sum: try await sum(of: page, isFirst: call.page(limit: Self.pageSize).after == nil, filter, visit),
+            isNarrowed: !form.query(Array(Self.filters.dropFirst())).isEmpty,
+            isFiltered: !query.isEmpty,
+            export: visit.root + "/gifts.csv" + (query.isEmpty ? "" : "?" + query),
+            more: call.next(page).map { query.isEmpty ? $0 : $0 + "&" + query }
+        )
+        return .page("received-gifts", view, title: "Gifts", form: form)
+    }
+
+    /// Adds up a period if it has few enough gifts, and otherwise the page.
+    private func sum(
+        of page: Page<ReceivedGift>,
+        isFirst: Bool,
+        _ filter: ReceivedGiftFilter,
+        _ visit: DonorsVisit
+    ) async throws -> String? {
+        func text(_ sums: DonorSums) -> String {
+            sums.all.isEmpty ? "0" : sums.all.map { MoneyText.exact($0) }.joined(separator: " + ")
+        }
+        if page.items.isEmpty { return nil }
+        let shown = page.items.reduce(into: DonorSums()) { $0.add($1.net) }
+        if isFirst, page.next == nil { return "Sum: \(text(shown))" }
+        if filter.from != nil, let all = try await lists.sum(of: visit.organization, filter, for: visit.user) {
+            return "Total of all pages: \(text(all))"
+        }
+        return "Total of this page: \(text(shown))"
+    }
+
+    @Sendable private func exportGifts(_ call: PageCall) async throws -> PageReply {
+        let visit = try await DonorsVisit(call, platform)
+        var form = call.prefilledForm(Self.filters)
+        let filter = Self.filter(&form, visit)
+        guard form.faults.isEmpty else { return .redirect(visit.root + "/gifts?" + form.query(Self.filters)) }
+        let export = DonorExport(gifts: try await lists.exportGifts(of: visit.organization, filter, for: visit.user))
+        return .other(try export.response(within: budget))
+    }
+
+    private static func filter(_ form: inout Form, _ visit: DonorsVisit) -> ReceivedGiftFilter {
+        var filter = ReceivedGiftFilter()
+        filter.search = form.text("q") ?? ""
+        filter.event = form.text("event") == nil ? nil : visit.cause(&form)?.id
+        filter.source = form.optional("source", "Kind", .choice(ReceivedGift.Source.self))
+        filter.from = form.optional("from", "From", .date)
+        filter.to = form.optional("to", "To", .date)
+        return filter
+    }
+
+    // MARK: Donors
+
+    private struct DonorsView {
+        let donors: [DonorRow]
+        let isFiltered: Bool
+        let export: String
+        let more: String?
+        let wasDeleted: Bool
+    }
+
+    @Sendable private func showDonors(_ call: PageCall) async throws -> PageReply {
+        let visit = try await DonorsVisit(call, platform)
+        let form = call.prefilledForm(["q"])
+        let (search, query) = (TextSearch(form.text("q") ?? ""), form.query(["q"]))
+        let page = try await lists.donors(
+            of: visit.organization,
+            matching: search,
+            call.page(limit: Self.pageSize),
+            for: visit.user
+        )
+        let view = DonorsView(
+            donors: page.items.map { DonorRow($0, visit) },
+            isFiltered: !query.isEmpty,
+            export: visit.root + "/donors.csv" + (query.isEmpty ? "" : "?" + query),
+            more: call.next(page).map { query.isEmpty ? $0 : $0 + "&" + query },
+            wasDeleted: call.query["deleted"] != nil
+        )
+        return .page("donors", view, title: "Donors", form: form)
+    }
+
+    @Sendable private func exportDonors(_ call: PageCall) async throws -> PageReply {
+        let search = TextSearch(call.query["q"] ?? "")
+        let rows = try await lists.exportDonors(of: call.id("organization"), matching: search, for: call.user())
+        return .other(try DonorExport(donors: rows).response(within: budget))
+    }
+
+    private struct DonorView {
+        let donor: DonorRow
+        let record: DonorProfileView
+        let offersGiftAid: Bool
+        let gifts: [ReceivedGiftRow]
+        let more: String?
+    }
+
+    @Sendable private func showDonor(_ call: PageCall) async throws -> PageReply {
+        let visit = try await DonorsVisit(call, platform)
+        let id = try call.id("donor", as: UserID.self).rawValue
+        let profile = try await platform.donorDirectory.profile(DonorID(id), of: visit.organization, for: visit.user)
+        let (donor, record) = (
+            DonorRow(profile.summary, visit), DonorProfileView(profile, visit, outcome: call.query["done"])
+        )
+        var filter = ReceivedGiftFilter()
+        filter.donor = id
+        let page = try await lists.gifts(
+            of: visit.organization,
+            filter,
+            call.page(limit: Self.pageSize),
+            for: visit.user
+        )
+        let gifts = page.items.map { ReceivedGiftRow($0, visit, namesDonor: false) }
+        let view = DonorView(
+            donor: donor,
+            record: record,
+            offersGiftAid: try await platform.services.database.snapshot().offersGiftAid(visit.organization),
+            gifts: gifts,
+            more: call.next(page)
+        )
+        return .page("donor", view, title: donor.name)
+    }
+}
+
+/// A row of the partial `received-gift-rows`.
+struct ReceivedGiftRow: Sendable {
+    let who: String?
+    let donorLink: String?
+    let email: String?
+    let cause: String
+    let day: String
+    let how: String
+    let message: String?
+    let tribute: String?
+    /// What the organization has kept.
+    let amount: String
+    /// Why that is less than the gift.
+    let reduction: String?
+    /// Its numbers and its fee.
+    let numbers: String
+    let receiptLink: String?
+    let action: String?
+    let actionLink: String
+    let moveLink: String?
+
+    init(_ gift: ReceivedGift, _ visit: DonorsVisit, namesDonor: Bool = true) {
+        who = namesDonor ? gift.donorText : nil
+        donorLink = gift.donor.map { "\(visit.root)/donors/\($0.id)" }
+        email = namesDonor ? gift.donor?.email : nil
+        cause = gift.cause
+        day = DonorsText.day(gift.date)
+        let parts = [
+            gift.methodText, gift.reference,
+            gift.recurring.map { "recurring (\($0.name))" },
+        ]
+        how = parts.compactMap(\.self).joined(separator: ", ")
+        (message, tribute) = (gift.message, gift.tribute)
+        amount = MoneyText.short(gift.net)
+        reduction = Self.reduction(of: gift)
+        moveLink = namesDonor ? nil : "\(visit.root)/gifts/\(gift.id)/move"
+        let isOffline = gift.source == .offline
+        let fee = gift.fee.flatMap { $0 > 0 ? "card fee \(MoneyText.exact(Money($0, gift.money.currency)))" : nil }
+        numbers = ["Transaction \(gift.id)", gift.receiptNumber.map { "receipt \($0)" }, gift.gatewayID, fee]
+            .compactMap(\.self)
+            .joined(separator: ", ")
+        receiptLink = gift.isAnonymous || gift.isVoid ? nil : "\(visit.root)/gifts/\(gift.id)/receipt"
+        action = isOffline ? "Details" : gift.net.amount > 0 ? "Refund" : nil
+        actionLink = isOffline ? "\(visit.root)/offline-gifts/\(gift.id)" : "/organize/\(gift.event)/gifts/\(gift.id)"
+    }
+
+    private static func reduction(of gift: ReceivedGift) -> String? {
+        let given = MoneyText.short(gift.money)
+        if gift.isVoid { return "\(given), void" }
+        let parts = gift.returns.map {
+            let verb = $0.kind == .refund ? "refunded" : "charged back"
+            return "\(MoneyText.short(Money($0.amount, gift.money.currency))) \(verb) on \(DonorsText.day($0.date))"
+        }
+        return parts.isEmpty ? nil : (["\(given) given"] + parts).joined(separator: ", ")
+    }
+}
+
+struct DonorRow: Sendable {
+    let id: String
+    let link: String
+    let name: String
+    let email: String?
+    let mailto: String?
+    let postal: String?
+    let allowsContact: Bool
+    let given: String
+    let giftCount: String
+    let lastGift: String?
+    let recurring: String?
+
+    init(_ row: DonorSummary, _ visit: DonorsVisit) {
+        id = "\(row.donor.id)"
+        link = "\(visit.root)/donors/\(id)"
+        name = row.donor.name ?? ReceivedGift.erasedDonorText
+        email = row.donor.email
+        mailto = email.map { "mailto:" + URLText.encoded($0).replacing("%40", with: "@") }
+        postal = row.donor.address
+        allowsContact = row.donor.allowsContact
+        given = row.given.all.isEmpty ? "0" : row.given.all.map { MoneyText.short($0) }.joined(separator: " + ")
+        giftCount = DonorsText.count(row.giftCount, "gift")
+        lastGift = row.lastGift.map(DonorsText.day)
+        recurring = row.recurring?.name
+    }
+}

@@ -1,0 +1,155 @@
+internal import APIKit
+internal import APIPlatform
+
+struct DonorRecordRoutes: RouteGroup {
+    static let title = "Donor records"
+    static let about = """
+        An organization has a record for each account, each name given with a guest's address, and each contact. \
+        Records with the same name and e-mail address are merged automatically; managers and owners merge others. \
+        A merged record's id keeps working, and stands for the whole donor. These operations are idempotent, and change \
+        only what the organization sees and sends.
+        """
+    static let problems = [donorErased, mergeLimit]
+
+    private static let donorErased = ProblemKind("donor-erased", 409, "The donor's account is deleted.")
+    private static let mergeLimit = ProblemKind("merge-limit", 409, "A donor has too many records.")
+    private static let path = "/v1/organizations/{id}"
+
+    private let directory: DonorDirectory
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        directory = platform.donorDirectory
+    }
+
+    var routes: [Route] { details + merging }
+
+    private var details: [Route] {
+        [
+            Route(
+                .get(Self.path + "/donors/{donor}/profile"),
+                "Returns a donor's details, records, possible duplicates and recurring gifts.",
+                for: .users(foreign: 404),
+                reply: .value(DonorSchemas.donorProfile)
+            ) { call in try await profile(call) },
+            Route(
+                .patch(Self.path + "/donors/{donor}"),
+                "Corrects a donor. `email` is the address for the organization's mail; null restores a user's own.",
+                for: .users(foreign: 404),
+                body: ContactChange.read,
+                reply: .value(DonorSchemas.donorProfile),
+                problems: [Self.donorErased, OfflineGiftRoutes.contactExists, .upgradeNotFinished]
+            ) { call in
+                try await directory.correct(call.id("donor"), of: call.id("id"), by: call.user(), call.body.apply)
+                return try await profile(call)
+            },
+            Route(
+                .delete(Self.path + "/donors/{donor}/recurring-gifts/{gift}"),
+                "Stops the organization's share of a donor's recurring gift, and notifies the donor.",
+                for: .users(foreign: 404),
+                reply: .nothing,
+                problems: [.upgradeNotFinished]
+            ) { call in
+                try await directory.stop(call.id("gift"), from: call.id("donor"), of: call.id("id"), by: call.user())
+            },
+        ]
+    }
+
+    private var merging: [Route] {
+        [
+            Route(
+                .get(Self.path + "/duplicate-donors"),
+                "Lists pairs of donors with the same e-mail address, name or postal address.",
+                for: .users(foreign: 404),
+                reply: .page(DonorSchemas.duplicate)
+            ) { call in try await directory.duplicates(of: call.id("id"), call.page, for: call.user()) },
+            Route(
+                .post(Self.path + "/donors/{donor}/merge"),
+                "Merges `donorId` into this donor, who keeps their name and addresses.",
+                for: .users(foreign: 404),
+                body: Self.donorID,
+                reply: .value(DonorSchemas.donorProfile),
+                problems: [Self.donorErased, Self.mergeLimit, .upgradeNotFinished]
+            ) { call in
+                try await directory.merge(call.body, into: call.id("donor"), of: call.id("id"), by: call.user())
+                return try await profile(call)
+            },
+            Route(
+                .post(Self.path + "/donors/{donor}/separate"),
+                "Says that `donorId` is somebody else: undoes its merge, and no longer suggests it.",
+                for: .users(foreign: 404),
+                body: Self.donorID,
+                reply: .value(DonorSchemas.donorProfile),
+                problems: [Self.donorErased, .upgradeNotFinished]
+            ) { call in
+                try await directory.separate(call.body, from: call.id("donor"), of: call.id("id"), by: call.user())
+                return try await profile(call)
+            },
+            Route(
+                .post(Self.path + "/gifts/{gift}/move"),
+                "Assigns an offline gift, or an online gift that is not anonymous, to the donor `donorId`.",
+                for: .users(foreign: 404),
+                body: Self.donorID,
+                reply: .nothing,
+                problems: [Self.donorErased, .upgradeNotFinished]
+            ) { call in
+                let gift = try call.id("gift", as: TransferID.self).rawValue
+                try await directory.move(gift, to: call.body, of: call.id("id"), by: call.user())
+            },
+        ]
+    }
+
+    @Sendable private static func donorID(_ body: inout Body) -> DonorID { body.required("donorId", .id(DonorID.self)) }
+
+    private func profile<Input>(_ call: Call<Input>) async throws -> DonorProfile {
+        try await directory.profile(call.id("donor"), of: call.id("id"), for: call.user())
+    }
+}
+
+private enum DonorSchemas {
+    private static let record = ResponseSchema<DonorRecord>(
+        "DonorRecord",
+        [
+            .id("id") { $0.id }, .choice("kind", ListedDonor.Kind.allCases.map(\.rawValue)) { $0.kind.rawValue },
+            .text("name") { $0.details.name }, .text("email", .orAbsent) { $0.details.email },
+            .text("address", .orAbsent) { $0.details.address },
+        ]
+    )
+
+    private static let traits = ResponseSchema.choice(DonorTrait.allCases.map { "\($0)" })
+
+    static let duplicate = ResponseSchema<DonorDuplicate>(
+        "DonorDuplicate",
+        [
+            .member("donor", record) { $0.donor.records[0] }, .member("other", record) { $0.other.records[0] },
+            .member("same", .list(of: traits)) { $0.traits.map { "\($0)" } },
+        ]
+    )
+
+    private static let series = ResponseSchema<DonorProfile.Series>(
+        "DonorRecurringGift",
+        [
+            .id("id") { $0.id }, .integer("amount", "The organization's share.") { $0.money.amount },
+            .currency("currency") { $0.money.currency },
+            .choice("interval", GiftInterval.allCases.map(\.name)) { $0.interval.name },
+            .choice("status", RecurringGift.Status.allCases.map(\.name)) { $0.status.name },
+        ]
+    )
+
+    static let donorProfile = ResponseSchema<DonorProfile>("DonorProfile", details + related)
+
+    private static let details: [ResponseSchema<DonorProfile>.Member] = [
+        .member("donor", DonorListRoutes.listedDonor) { $0.summary.donor },
+        .text("firstName", .orAbsent) { $0.summary.whole.details.firstName },
+        .text("lastName", .orAbsent) { $0.summary.whole.details.lastName },
+        .flag("company") { $0.summary.whole.details.isCompany },
+        .time("consentAt", .orAbsent, "When they last agreed to messages, or withdrew.") { $0.summary.whole.consentAt },
+        .flag("emailCorrected") { $0.summary.whole.isEmailCorrected }, .flag("bounced") { $0.isBounced },
+    ]
+
+    private static let related: [ResponseSchema<DonorProfile>.Member] = [
+        .member("records", .list(of: record), "Their own, and those merged into it.") { $0.summary.whole.records },
+        .member("duplicates", .list(of: duplicate)) { $0.duplicates },
+        .member("recurringGifts", .list(of: series), "Those that have not ended.") { $0.recurringGifts },
+    ]
+}

@@ -1,0 +1,20 @@
+internal import APIFrame
+internal import APIPlatform
+
+extension DonorsCapability {
+    private static let root = "/organizations/{organization}"
+
+    static let menuEntries: [MenuEntry] = [
+        MenuEntry(
+            "Donors",
+            root + "/donors",
+            in: .donors,
+            rank: 0,
+            covering: [root + "/contacts", root + "/duplicate-donors"]
+        ),
+        MenuEntry("Gifts", root + "/gifts", in: .donors, rank: 10, covering: [root + "/offline-gifts"]),
+        MenuEntry("Record a gift", root + "/offline-gifts/new", in: .donors, rank: 20),
+        MenuEntry("Import", root + "/imports", in: .donors, rank: 30),
+        MenuEntry("Messages", root + "/messages", in: .donors, rank: 40),
+    ]
+}

@@ -1,0 +1,177 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIKit
+internal import APIPlatform
+internal import APISpreadsheets
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// Uploads a file of gifts, shows its preview and progress, and undoes it.
+struct GiftImportPages: PageGroup {
+    private static let path = "/organizations/{organization}/imports"
+    /// A form's file is held in memory. The API takes larger ones, as a stream.
+    private static let fileBytesLimit = 100 << 20
+
+    private let platform: Platform
+    private let imports: GiftImports
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+        imports = platform.giftImports
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute(Self.path, for: .users, show: showAll, send: upload).acceptingUpload(
+                bytesLimit: Self.fileBytesLimit / 2
+            ),
+            PageRoute(Self.path + "/{import}", for: .users, show: show, send: change),
+        ]
+    }
+
+    // MARK: Uploading
+
+    private struct ListView {
+        struct Row {
+            let link: String
+            let cause: String
+            let created: Moment
+            let state: String
+            let size: String
+        }
+
+        let causes: [DonorsOption]
+        let imports: [Row]
+        let more: String?
+    }
+
+    @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
+        let visit = try await DonorsVisit(call, platform)
+        let form = call.prefilledForm(["event"])
+        let page = try await imports.list(of: visit.organization, call.page(limit: 20), for: visit.user)
+        let rows = page.items.map(\.record).map { upload in
+            ListView.Row(
+                link: "\(visit.root)/imports/\(upload.id)",
+                cause: visit.event(upload.event)?.details.name ?? "",
+                created: Moment(upload.createdAt, now: platform.services.now),
+                state: upload.status == .preview ? "Not confirmed" : CountText.capital(upload.status.name),
+                size: DonorsText.count(upload.status == .preview ? upload.preview.rows : upload.booked, "gift")
+            )
+        }
+        let causes = visit.causeOptions(chosen: form.text("event"))
+        let view = ListView(causes: causes, imports: rows, more: call.next(page))
+        return .page("gift-imports", view, title: "Import earlier gifts", form: form)
+    }
+
+    @Sendable private func upload(_ call: PageCall) async throws -> PageReply {
+        let visit = try await DonorsVisit(call, platform)
+        let event = try call.read { form in
+            if call.uploads.isEmpty { form.refuse("file", "File", "Please choose a file.") }
+            return visit.cause(&form)
+        }
+        let key = try call.formKey(for: .uploadImport.with(visit.organization))
+        let response = try await call.runIdempotent {
+            var rest = call.uploads.first?.content ?? []
+            var source = ImportSource(sheet: call.form.text("sheet"))
+            return try await imports.upload(
+                to: event?.id,
+                of: visit.organization,
+                by: visit.user,
+                once: RequestKey(
+                    caller: key.caller,
+                    route: key.route,
+                    key: "\(key.key).\(rest.count)",
+                    fingerprint: []
+                ),
+                reading: {
+                    try await source.next {
+                        defer { rest = rest.dropFirst(64 << 10) }
+                        return rest.isEmpty ? nil : Array(rest.prefix(64 << 10))
+                    }
+                },
+                answer: GiftImportSchemas.created
+            )
+        }
+        return .redirect("\(visit.root)/imports/\(try response.made(GiftImportID.self))")
+    }
+
+    // MARK: One import
+
+    private func find(_ call: PageCall) async throws -> Stored<GiftImport> {
+        let found = try await imports.giftImport(call.id("import"), for: call.user())
+        guard found.record.organization == (try call.id("organization")) else { throw DomainError.notFound }
+        return found
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let found = try await find(call)
+        var view = GiftImportView(found, try await DonorsVisit(call, platform), call.form)
+        guard found.record.status != .preview else {
+            let page = try await imports.lines(of: found.record.id, call.page(limit: 50), for: call.user())
+            view.lines = page.items.map { .init($0, of: found.record) }
+            view.tickableLines = view.lines.filter(\.canTick).map(\.line).joined(separator: " ")
+            (view.moreLines, view.cursor) = (call.next(page), try Self.cursor(call))
+            return .page("gift-import-preview", view, title: "Check the import")
+        }
+        return .page("gift-import", view, title: view.headline, refreshSeconds: found.record.isBusy ? 2 : nil)
+    }
+
+    @Sendable private func change(_ call: PageCall) async throws -> PageReply {
+        let (upload, user) = (try await find(call).record, try call.user())
+        let list = "/organizations/\(upload.organization)/imports"
+        let step = call.form.text("step")
+        let correction = try call.read { Self.correction(&$0, of: upload) }
+        let rows = try Self.cursor(call).map { "?cursor=\($0)" } ?? ""
+        let version = Timestamp(call.form.text("version").flatMap { UInt64($0) } ?? 0)
+        return try await call.confirming("We are changing the import") {
+            try await call.repeating {
+                switch step {
+                case "confirm":
+                    _ = try await imports.confirm(
+                        upload.id,
+                        seen: version,
+                        by: user,
+                        once: nil,
+                        answer: GiftImportSchemas.begun
+                    )
+                case "undo": _ = try await imports.undo(upload.id, by: user, once: nil, answer: GiftImportSchemas.begun)
+                case "discard": try await imports.discard(upload.id, by: user)
+                default: _ = try await imports.correct(upload.id, correction, by: user)
+                }
+            }
+            return .redirect(step == "discard" ? list : "\(list)/\(upload.id)\(rows)")
+        }
+    }
+
+    /// The cursor of the rows that are shown.
+    private static func cursor(_ call: PageCall) throws -> String? {
+        try call.page(limit: 1).after.map { Lists.cursor(to: $0, of: call.request) }
+    }
+
+    private static func correction(_ form: inout Form, of upload: GiftImport) -> GiftImports.Correction {
+        var correction = GiftImports.Correction()
+        correction.dateOrder = form.optional("dateOrder", "Dates", .choice(ImportDate.Order.self))
+        correction.decimalMark = form.optional("decimalMark", "Amounts", .choice(ImportLayout.DecimalMark.self))
+        // An unknown value that nothing depends on stays open unless it is ticked.
+        correction.values = upload.preview.values.compactMap { value in
+            let isTicked = form.isTicked("value-\(value.id)")
+            let isAnswered = isTicked || value.isIncluded != nil || value.needsAnswer
+            return isAnswered && form.isTicked("shown-\(value.id)") ? (value.id, isTicked) : nil
+        }
+        let shown = (form.text("shown") ?? "").split(separator: " ").compactMap { UInt32($0) }
+        correction.lines = shown.map { (Int($0), form.isTicked("line-\($0)")) }
+        guard form.text("step") == "columns" else { return correction }
+        var columns: [ImportColumn: Int] = [:]
+        for column in ImportColumn.allCases {
+            let rule = IntegerRule.integer(0...Int64(ImportLayout.maxColumns - 1))
+            columns[column] = form.optional(column.name, column.label, rule).map { Int($0) }
+        }
+        correction.columns = columns.filter { ImportColumn.basic.contains($0.key) }
+        if upload.layout?.rules != nil {
+            correction.extraColumns = columns.filter { ImportColumn.extra.contains($0.key) }
+        }
+        return correction
+    }
+}

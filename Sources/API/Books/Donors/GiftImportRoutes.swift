@@ -1,0 +1,171 @@
+package import APIKit
+internal import APIPlatform
+internal import APISpreadsheets
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+internal import NIOCore
+
+struct GiftImportRoutes: RouteGroup {
+    static let title = "Imports"
+    static let about = """
+        Earlier gifts are imported from a CSV file or a workbook, as offline gifts. Upload the file, check the \
+        preview, answer its `questions`, confirm, and poll until `status` is `done`. Refunds are deducted, and rows \
+        with errors are left out. A row that an earlier import has booked for the event is skipped or, if it has a \
+        transaction id, updated. No mail is sent. A preview is deleted after a day.
+        """
+    static let problems = [hasQuestions, running]
+
+    private static let hasQuestions = ProblemKind("import-has-questions", 409, "The import has open questions.")
+    private static let running = ProblemKind("import-running", 409, "Another import is running.")
+    private static let event = QueryParameter("eventId", .id(EventID.self), "The event that gets the gifts. Required.")
+    private static let sheet = QueryParameter("sheet", .text(1...100), "Required if several sheets have gifts.")
+    private static let path = "/v1/imports/{import}"
+
+    private let imports: GiftImports
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        imports = platform.giftImports
+    }
+
+    var routes: [Route] { ofOrganization + ofOne + steps }
+
+    private var ofOrganization: [Route] {
+        [
+            Route(
+                .uploadImport,
+                "Uploads a file of gifts, and returns its preview.",
+                details: """
+                    The body is the file itself: up to 1,000,000 rows, separated by commas, semicolons or tabs, in \
+                    UTF-8, UTF-16 or Windows-1252. Titles above the header and empty rows are ignored. It may also \
+                    be an .xlsx workbook of up to 25 MiB, which unpacks to at most 200 MiB.
+                    """,
+                for: .users(foreign: 404),
+                key: .optional,
+                query: [Self.event.description, Self.sheet.description],
+                streamedBody: Operation.BodyDescription(bytesLimit: GiftImport.maxBytes, mediaType: "text/csv") {
+                    (.string(), .string("@gifts.csv"))
+                },
+                reply: .recorded(GiftImportSchemas.full),
+                problems: [.eventClosed, .dailyLimitReached, .storageQuotaExceeded, .upgradeNotFinished],
+                upload
+            ),
+            Route(
+                .get(Endpoint.uploadImport.path),
+                "Lists an organization's imports, newest first.",
+                for: .users(foreign: 404),
+                reply: .page(GiftImportSchemas.full.stored)
+            ) { call in
+                try await imports.list(of: call.id("id"), call.page, for: call.user())
+            },
+        ]
+    }
+
+    @Sendable private func upload(_ call: Call<Void>) async throws -> IdempotentResult {
+        guard call.request.mediaType != "multipart/form-data" else { throw Problem.mediaType(mustBe: "text/csv") }
+        try Self.checkSize(call.request.headers[.contentLength].flatMap { Int($0) } ?? 0)
+        var chunks = call.request.body.makeAsyncIterator()
+        var received = 0
+        var source = ImportSource(sheet: try call.parameter(Self.sheet))
+        return try await imports.upload(
+            to: call.parameter(Self.event),
+            of: call.id("id"),
+            by: call.user(),
+            once: call.key,
+            reading: {
+                try await source.next {
+                    guard let chunk = try await chunks.next(isolation: #isolation) else { return nil }
+                    received += chunk.readableBytes
+                    try Self.checkSize(received)
+                    return Array(chunk.readableBytesView)
+                }
+            },
+            answer: GiftImportSchemas.created
+        )
+    }
+
+    @inline(never) private static func checkSize(_ bytes: Int) throws {
+        if bytes > GiftImport.maxBytes { throw Problem.streamTooLarge(limitBytes: GiftImport.maxBytes) }
+    }
+
+    private var ofOne: [Route] {
+        [
+            Route(
+                .get(Self.path),
+                "Returns an import's preview, status and progress.",
+                for: .users(foreign: 404),
+                reply: .value(GiftImportSchemas.full.stored)
+            ) { call in
+                try await imports.giftImport(call.id("import"), for: call.user())
+            },
+            Route(
+                .get(Self.path + "/rows"),
+                "Lists the rows of an import that is not confirmed, with what would become of each.",
+                for: .users(foreign: 404),
+                reply: .page(GiftImportSchemas.line),
+                problems: [.illegalTransition]
+            ) { call in
+                try await imports.lines(of: call.id("import"), call.page, for: call.user())
+            },
+            Route(
+                .patch(Self.path),
+                "Corrects the columns, answers questions or unticks rows, and returns the new preview. Idempotent.",
+                for: .users(foreign: 404),
+                body: GiftImportSchemas.correction,
+                reply: .value(GiftImportSchemas.full.stored),
+                problems: [.illegalTransition, .versionStale]
+            ) { call in
+                try await imports.correct(call.id("import"), call.body, by: call.user())
+            },
+            Route(
+                .delete(Self.path),
+                "Deletes an import that is not confirmed.",
+                for: .users(foreign: 404),
+                reply: .nothing,
+                problems: [.illegalTransition]
+            ) { call in
+                try await imports.discard(call.id("import"), by: call.user())
+            },
+        ]
+    }
+
+    private var steps: [Route] {
+        [
+            Route(
+                .post(Self.path + "/confirm"),
+                "Starts booking an import. Idempotent.",
+                for: .users(foreign: 404),
+                key: .optional,
+                reply: .recorded(GiftImportSchemas.full, statuses: [202]),
+                problems: [Self.hasQuestions, Self.running, .illegalTransition, .eventClosed, .balanceLimit]
+            ) { call in
+                try await imports.confirm(
+                    call.id("import"),
+                    by: call.user(),
+                    once: call.key,
+                    answer: GiftImportSchemas.begun
+                )
+            },
+            Route(
+                .post(Self.path + "/undo"),
+                "Starts deleting the gifts of a finished import, and the contacts that only they needed. Idempotent.",
+                for: .users(foreign: 404),
+                key: .optional,
+                reply: .recorded(GiftImportSchemas.full, statuses: [202]),
+                problems: [Self.running, .illegalTransition]
+            ) { call in
+                try await imports.undo(
+                    call.id("import"),
+                    by: call.user(),
+                    once: call.key,
+                    answer: GiftImportSchemas.begun
+                )
+            },
+        ]
+    }
+}
+
+extension Endpoint {
+    package static let uploadImport = Endpoint.post("/v1/organizations/{id}/imports")
+}

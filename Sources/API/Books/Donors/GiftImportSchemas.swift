@@ -1,0 +1,192 @@
+internal import APIKit
+package import APIPlatform
+
+package enum GiftImportSchemas {
+    @Sendable static func correction(_ body: inout Body) -> GiftImports.Correction {
+        var correction = GiftImports.Correction()
+        correction.columns = body.optional(
+            "columns",
+            .object { @Sendable in columns(ImportColumn.basic, &$0) },
+            "Replaces all of these columns. Each is a position in `headers`, from 0."
+        )
+        correction.dateOrder = body.optional("dateOrder", .choice(ImportDate.Order.self))
+        correction.decimalMark = body.optional("decimalMark", .choice(ImportLayout.DecimalMark.self))
+        correction.extraColumns = body.optional(
+            "extraColumns",
+            .object { @Sendable in columns(ImportColumn.extra, &$0) },
+            "Like `columns`."
+        )
+        correction.values =
+            body.optional("values", .list(of: .object(valueChoice), 0...200), "Ticks or unticks values.") ?? []
+        correction.lines =
+            body.optional(
+                "lines",
+                .list(of: .object(lineChoice), 0...200),
+                "Unticks rows, or ticks them again."
+            ) ?? []
+        return correction
+    }
+
+    @Sendable private static func valueChoice(_ body: inout Body) -> (id: String, isIncluded: Bool) {
+        (body.required("id", .text(1...20)), body.required("include", .flag))
+    }
+
+    @Sendable private static func lineChoice(_ body: inout Body) -> (line: Int, isIncluded: Bool) {
+        let line = body.required("line", IntegerRule.integer(1...Int64(GiftImport.maxBytes)))
+        return (Int(line), body.required("include", .flag))
+    }
+
+    private static func columns(_ all: [ImportColumn], _ body: inout Body) -> [ImportColumn: Int] {
+        let rule = IntegerRule.integer(0...Int64(ImportLayout.maxColumns - 1))
+        var columns: [ImportColumn: Int] = [:]
+        for column in all {
+            columns[column] = body.optional(column.name, rule).map { Int($0) }
+        }
+        return columns
+    }
+
+    static let full = ResponseSchema<GiftImport>("GiftImport", basics + layout + preview + rules)
+
+    private static let basics: [ResponseSchema<GiftImport>.Member] = [
+        .id("id") { $0.id }, .id("organizationId") { $0.organization }, .id("eventId") { $0.event },
+        .choice("status", GiftImport.Status.allCases.dropFirst().map(\.name)) { $0.status.name },
+        .member("progress", progress) { $0 }, .time("createdAt") { $0.createdAt },
+        .id("duplicateOf", .orAbsent, "An import that has booked the same file. This one books nothing.") {
+            $0.duplicateOf
+        },
+    ]
+
+    private static let layout: [ResponseSchema<GiftImport>.Member] = [
+        .member("headers", .list(of: .text)) { $0.layout?.headers ?? [] },
+        .member(
+            "columns",
+            positions("ImportColumns", ImportColumn.basic),
+            "The position in `headers` of each column that is used."
+        ) {
+            $0.layout?.columns ?? [:]
+        },
+        .member("dateOrder", .choice(ImportDate.Order.allCases.map(\.name)), .orAbsent) { $0.layout?.dateOrder?.name },
+        .member("decimalMark", .choice(ImportLayout.DecimalMark.allCases.map(\.name)), .orAbsent) {
+            $0.layout?.decimalMark?.name
+        },
+    ]
+
+    private static let preview: [ResponseSchema<GiftImport>.Member] = [
+        .integer("rows", "The rows that are gifts, except those that depend on a question.") { Int64($0.preview.rows) },
+        .member("sum", .money) { Money($0.preview.sum, $0.currency) },
+        .member("questions", .list(of: question)) { $0.preview.questions },
+        .integer("errorCount", "Also the rows with a status such as `failed`.") {
+            Int64($0.preview.errorCount + $0.preview.refusalCount)
+        },
+        .member("errors", .list(of: error), "The first \(ImportPreview.maxErrors).") { $0.preview.errorsAndRefusals },
+        .member("samples", .list(of: sample), "The first gifts, until the import is confirmed.") { $0.preview.samples },
+    ]
+
+    private static let rules: [ResponseSchema<GiftImport>.Member] = [
+        .member("extraColumns", positions("ImportExtraColumns", ImportColumn.extra), "Like `columns`.") {
+            $0.layout?.columns ?? [:]
+        },
+        .member("unusedColumns", .list(of: .integer), "The positions of the columns that have no effect.") {
+            $0.layout?.unusedColumns.map { Int64($0) } ?? []
+        },
+        .member(
+            "values",
+            .list(of: value),
+            "The values that decide which rows are gifts, until the import is confirmed."
+        ) { $0.preview.values },
+        .member("excludedLines", .list(of: .integer)) {
+            $0.layout?.rules?.excludedLines.sorted().map { Int64($0) } ?? []
+        },
+        .integer("leftOut", "The rows that are neither gifts nor errors.") {
+            Int64($0.preview.leftOut - $0.preview.refusalCount)
+        },
+        .member("deducted", .money, "The partial refunds that `sum` is after.") {
+            Money($0.preview.deducted, $0.currency)
+        },
+    ]
+
+    private static let value = ResponseSchema<ImportValue>(
+        "ImportValue",
+        [
+            .text("id") { $0.id },
+            .integer("column", .orNull, "Null for a doubt about whole rows.") { $0.column.map { Int64($0) } },
+            .text("value") { $0.label }, .integer("count") { Int64($0.count) }, .integer("sum") { $0.sum },
+            .member("include", .flag, .orNull, "Null for an unknown value without an answer.") { $0.isIncluded },
+            .flag("needsAnswer") { $0.needsAnswer },
+            .flag("refund", "Whether including its rows deducts them from their gifts.") { $0.isRefund },
+        ]
+    )
+
+    static let line = ResponseSchema<ImportLine>(
+        "ImportRow",
+        [
+            .integer("line") { Int64($0.line) },
+            .choice("outcome", ImportLine.Outcome.allCases.map(\.rawValue)) { $0.outcome.rawValue },
+            .text("reason", .orNull) { $0.reason }, .text("name", .orNull) { $0.donor?.name },
+            .text("email", .orNull) { $0.donor?.email }, .text("address", .orNull) { $0.donor?.address },
+            .integer("amount", .orNull, "Before refunds; negative if the money went out.") { $0.amount },
+            .integer("refunded") { $0.refunded }, .member("date", .date, .orNull) { $0.date },
+        ]
+    )
+
+    private static let progress = ResponseSchema<GiftImport>(
+        "ImportProgress",
+        [
+            .integer("booked") { Int64($0.booked) }, .member("sum", .money) { Money($0.bookedSum, $0.currency) },
+            .integer("skipped", "The rows that earlier imports had booked.") { Int64($0.skipped) },
+            .integer("updated", "The earlier gifts that it has corrected, refunded or voided.") { Int64($0.updated) },
+            .integer("repeated", "A warning: the booked gifts whose id an earlier import has for another day.") {
+                Int64($0.repeated)
+            },
+        ]
+    )
+
+    private static func positions(_ name: String, _ all: [ImportColumn]) -> ResponseSchema<[ImportColumn: Int]> {
+        ResponseSchema(name, all.map { column in .integer(column.name, .orAbsent) { $0[column].map { Int64($0) } } })
+    }
+
+    private static let question = ResponseSchema<ImportPreview.Question>(
+        "ImportQuestion",
+        [
+            .choice(
+                "member",
+                ImportPreview.Question.Topic.allCases.map(\.name),
+                "The member of the PATCH that answers it."
+            ) {
+                $0.topic.name
+            },
+            .text("text") { $0.text }, .integer("line") { Int64($0.line) },
+            .member("choices", .list(of: choice)) { $0.choices },
+        ]
+    )
+
+    private static let choice = ResponseSchema<ImportPreview.Choice>(
+        "ImportChoice",
+        [.text("answer") { $0.answer }, .text("meaning") { $0.meaning }]
+    )
+
+    private static let error = ResponseSchema<ImportPreview.LineError>(
+        "ImportError",
+        [
+            .integer("line") { Int64($0.line) }, .text("column", .orAbsent) { $0.column?.name },
+            .text("detail") { $0.detail },
+        ]
+    )
+
+    private static let sample = ResponseSchema<ImportPreview.Sample>(
+        "ImportSample",
+        [
+            .integer("line") { Int64($0.line) }, .text("name", .orNull) { $0.name },
+            .text("email", .orNull) { $0.email },
+            .integer("amount") { $0.amount }, .member("date", .date) { $0.date },
+        ]
+    )
+
+    package static func created(_ upload: GiftImport) -> RecordedResponse {
+        full.recorded(upload, location: "/v1/imports/\(upload.id)")
+    }
+
+    package static func begun(_ upload: GiftImport) -> RecordedResponse {
+        full.recorded(upload, status: 202, location: "/v1/imports/\(upload.id)")
+    }
+}

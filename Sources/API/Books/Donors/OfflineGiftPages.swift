@@ -1,0 +1,174 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIKit
+internal import APIPlatform
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// Records, shows and voids offline gifts.
+struct OfflineGiftPages: PageGroup {
+    private static let path = "/organizations/{organization}/offline-gifts"
+
+    private let platform: Platform
+    private let gifts: OfflineGifts
+    private let receipt: Route
+    private let dependencies: RouteDependencies
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform, let receipt = OfflineGiftSchemas.receiptRoute(services.api) else {
+            return nil
+        }
+        self.platform = platform
+        self.receipt = receipt
+        gifts = platform.offlineGifts
+        dependencies = RouteDependencies(bodies: services.bodies, timestamps: nil)
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute(Self.path + "/new", for: .users, show: showForm, send: record),
+            PageRoute(Self.path + "/{gift}", for: .users, show: show),
+            PageRoute(Self.path + "/{gift}/void", for: .users, show: showVoiding, send: void),
+            PageRoute(Self.path + "/{gift}/receipt.pdf", for: .users) { call in
+                guard let respond = receipt.respond else { throw Problem.notFound() }
+                return .other(try await respond(call.request, call.context, dependencies))
+            },
+        ]
+    }
+
+    // MARK: Recording
+
+    private struct FormView {
+        let causes: [DonorsOption]
+        let chosen: DonorCard?
+        let hasMail: Bool
+    }
+
+    @Sendable private func showForm(_ call: PageCall) async throws -> PageReply {
+        let visit = try await DonorsVisit(call, platform)
+        var form = call.prefilledForm(["event", "contact"])
+        form.suggest(visit.overview.today.description, for: "date")
+        var chosen: Donor?
+        if let id = form.text("contact").flatMap({ DonorID($0) }) {
+            chosen = try await platform.donorLists.donor(id.rawValue, of: visit.organization, for: visit.user).whole
+        }
+        let view = FormView(
+            causes: visit.causeOptions(chosen: form.text("event")),
+            chosen: chosen.map { DonorCard($0.id, $0.details, visit) },
+            hasMail: try await platform.organizerMessages.quota(of: visit.organization, for: visit.user).hasMail
+        )
+        return .page("offline-gift-form", view, title: "Record a gift", form: form)
+    }
+
+    @Sendable private func record(_ call: PageCall) async throws -> PageReply {
+        let visit = try await DonorsVisit(call, platform)
+        guard let draft = try call.read({ Self.draft(&$0, visit) }) else { throw Problem.notFound() }
+        let key = try call.formKey(for: .recordOfflineGift.with(visit.organization))
+        return try await call.confirming("We are recording the gift") {
+            let response = try await call.runIdempotent {
+                try await gifts.record(
+                    draft,
+                    for: visit.organization,
+                    by: visit.user,
+                    once: key,
+                    answer: OfflineGiftSchemas.created
+                )
+            }
+            let note = draft.sendsReceipt ? "mailed" : "recorded"
+            return .redirect("\(visit.root)/offline-gifts/\(try response.made(OfflineGiftID.self))?\(note)")
+        }
+    }
+
+    private static func draft(_ form: inout Form, _ visit: DonorsVisit) -> OfflineGifts.Draft? {
+        guard let event = visit.cause(&form) else { return nil }
+        if form.text("amount") == nil { form.refuse("amount", "Amount", "Please enter the amount.") }
+        let amount = form.amount("amount", "Amount", in: event.currency) ?? 1
+        let date = form.required("date", "Received on", .date)
+        let method = form.required("method", "Payment method", .choice(OfflineGift.Method.self))
+        let isNamed = ["name", "email", "address"].contains { form.text($0) != nil }
+        var entry = OfflineGiftEntry(
+            amount: amount,
+            date: date,
+            method: method,
+            donor: isNamed ? form.contactDetails() : nil,
+            reference: form.optional("reference", "Reference", OfflineGiftSchemas.reference),
+            note: form.optional("note", "Note", OfflineGiftSchemas.note)
+        )
+        entry.showsName = form.isTicked("showName")
+        let contact = form.optional("contact", "Donor", .id(DonorID.self))
+        let sendsReceipt = form.isTicked("sendReceipt")
+        if sendsReceipt, contact == nil, form.text("email") == nil {
+            form.refuse("email", "Email address", "Please enter an address for the receipt, or untick sending it.")
+        }
+        return OfflineGifts.Draft(event: event.id, entry: entry, contact: contact, sendsReceipt: sendsReceipt)
+    }
+
+    // MARK: One gift
+
+    private struct GiftView {
+        let link: String
+        let moveLink: String
+        let event: String
+        let cause: String
+        let amount: String
+        let day: String
+        let method: String
+        let who: String
+        let donorLink: String?
+        let reference: String?
+        let remark: String?
+        let importLink: String?
+        let isVoid: Bool
+        let wasRecorded: Bool
+        let wasMailed: Bool
+    }
+
+    private func view(_ call: PageCall) async throws -> GiftView {
+        let visit = try await DonorsVisit(call, platform)
+        let found = try await gifts.gift(call.id("gift"), of: visit.organization, for: visit.user)
+        let gift = found.gift
+        return GiftView(
+            link: "\(visit.root)/offline-gifts/\(gift.id)",
+            moveLink: "\(visit.root)/gifts/\(gift.id)/move",
+            event: gift.event.description,
+            cause: found.event.details.name,
+            amount: MoneyText.short(gift.money),
+            day: DonorsText.day(gift.date),
+            method: CountText.capital(gift.method.name),
+            who: found.contact?.details.name ?? (gift.contact == nil ? "Anonymous" : "Deleted contact"),
+            donorLink: found.contact.map { "\(visit.root)/donors/\($0.id)" },
+            reference: gift.reference,
+            remark: gift.note,
+            importLink: gift.importID.map { "\(visit.root)/imports/\($0)" },
+            isVoid: gift.isVoid,
+            wasRecorded: !gift.isVoid && (call.query["recorded"] != nil || call.query["mailed"] != nil),
+            wasMailed: call.query["mailed"] != nil
+        )
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        .page("offline-gift", try await view(call), title: "An offline gift")
+    }
+
+    @Sendable private func showVoiding(_ call: PageCall) async throws -> PageReply {
+        let view = try await view(call)
+        return view.isVoid ? .redirect(view.link) : .page("void-offline-gift", view, title: "Void this gift?")
+    }
+
+    @Sendable private func void(_ call: PageCall) async throws -> PageReply {
+        let (id, organization): (OfflineGiftID, OrganizationID) = (try call.id("gift"), try call.id("organization"))
+        return try await call.confirming("We are voiding the gift") {
+            try await call.repeating {
+                _ = try await gifts.void(
+                    id,
+                    of: organization,
+                    by: call.user(),
+                    once: nil,
+                    answer: OfflineGiftSchemas.created
+                )
+            }
+            return .redirect("/organizations/\(organization)/offline-gifts/\(id)")
+        }
+    }
+}

@@ -1,0 +1,276 @@
+internal import APIGiving
+package import APIKit
+package import APIPlatform
+internal import KVStore
+
+struct OfflineGiftRoutes: RouteGroup {
+    static let title = "Offline gifts"
+    static let about = """
+        Cash, cheques and transfers that an organization received itself. They count in `offline` of an event's totals, \
+        and never in `raised`, `count` or the balance. They can be voided, but not refunded, matched or paid out. \
+        Their donors are contacts of the organization: two gifts have the same contact if name and e-mail address agree \
+        and, without an e-mail address, the postal addresses do not differ.
+        """
+    static let problems = [contactExists, .dailyLimitReached]
+
+    static let contactExists = ProblemKind("contact-exists", 409, "There is such a contact already.")
+
+    private let platform: Platform
+    private let gifts: OfflineGifts
+    private let contacts: DonorContacts
+    private let pdfs: PDFRoutes
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform, let pdfs = PDFRoutes(services) else { return nil }
+        self.platform = platform
+        self.pdfs = pdfs
+        gifts = platform.offlineGifts
+        contacts = platform.donorContacts
+    }
+
+    var routes: [Route] { giftRoutes + contactRoutes }
+
+    private var giftRoutes: [Route] {
+        let path = Endpoint.recordOfflineGift.path + "/{gift}"
+        return [
+            Route(
+                .recordOfflineGift,
+                "Records an offline gift. Without `donor` or `contactId`, it is anonymous.",
+                for: .users(foreign: 404),
+                key: .optional,
+                body: OfflineGiftSchemas.draft,
+                reply: .recorded(OfflineGiftSchemas.gift),
+                problems: [
+                    .eventClosed, .balanceLimit, .dailyLimitReached, .noMailServer, .organizationHidden,
+                    .upgradeNotFinished,
+                ]
+            ) { call in
+                try await gifts.record(
+                    call.body,
+                    for: call.id("id"),
+                    by: call.user(),
+                    once: call.key,
+                    answer: OfflineGiftSchemas.created
+                )
+            },
+            Route(
+                .get(path),
+                "Returns an offline gift.",
+                for: .users(foreign: 404),
+                reply: .value(OfflineGiftSchemas.gift)
+            ) { call in
+                try await gifts.gift(call.id("gift"), of: call.id("id"), for: call.user()).gift
+            },
+            Route(
+                .post(path + "/void"),
+                "Takes an offline gift out of all sums. It stays in the list. Idempotent.",
+                for: .users(foreign: 404),
+                key: .optional,
+                reply: .recorded(OfflineGiftSchemas.gift, statuses: [200]),
+                problems: [.upgradeNotFinished]
+            ) { call in
+                try await gifts.void(call.id("gift"), of: call.id("id"), by: call.user(), once: call.key) {
+                    OfflineGiftSchemas.gift.recorded($0, status: 200)
+                }
+            },
+            receipt(),
+        ]
+    }
+
+    /// - Parameter organization: The name of the path parameter, which differs on pages.
+    func receipt(organization: String = "id") -> Route {
+        Route(
+            .get("/v1/organizations/{\(organization)}/offline-gifts/{gift}/receipt"),
+            "Returns the latest receipt for an offline gift, in the caller's language.",
+            details: "For a void gift, it is the cancelled copy, or `not-paid` if the register has none.",
+            for: .users(foreign: 404),
+            query: [PDFRoutes.size],
+            reply: .paper,
+            problems: [.notPaid, PDFRoutes.noFonts]
+        ) { call in
+            let gift = try await gifts.gift(call.id("gift"), of: call.id(organization), for: call.user()).gift
+            let receipt = try await platform.receipts.receipt(ofOfflineGift: gift.id, of: gift.organization)
+            return try await pdfs.print([receipt], as: "receipt-\(gift.id)", call)
+        }
+    }
+
+    private var contactRoutes: [Route] {
+        let path = Endpoint.createContact.path + "/{contact}"
+        return [
+            Route(
+                .createContact,
+                "Creates a contact. The list of donors includes the contacts.",
+                for: .users(foreign: 404),
+                key: .optional,
+                body: OfflineGiftSchemas.details,
+                reply: .recorded(OfflineGiftSchemas.contact),
+                problems: [Self.contactExists, .upgradeNotFinished]
+            ) { call in
+                let organization: OrganizationID = try call.id("id")
+                return try await contacts.create(call.body, in: organization, by: call.user(), once: call.key) {
+                    OfflineGiftSchemas.created($0, in: organization)
+                }
+            },
+            Route(
+                .get(path),
+                "Returns a contact.",
+                for: .users(foreign: 404),
+                reply: .stored(OfflineGiftSchemas.contact.stored)
+            ) { call in
+                try await contacts.contact(call.id("contact"), of: call.id("id"), for: call.user())
+            },
+            Route(
+                .patch(path),
+                "Corrects a contact.",
+                for: .users(foreign: 404),
+                hasVersion: true,
+                body: ContactChange.read,
+                reply: .stored(OfflineGiftSchemas.contact.stored),
+                problems: [Self.contactExists, .upgradeNotFinished]
+            ) { call in
+                try await contacts.change(
+                    call.id("contact"),
+                    of: call.id("id"),
+                    seen: call.version,
+                    by: call.user(),
+                    call.body.apply
+                )
+            },
+            Route(
+                .delete(path),
+                "Deletes a contact. Their gifts stay, without a donor. Idempotent.",
+                for: .users(foreign: 404),
+                reply: .nothing
+            ) { call in
+                try await contacts.delete(call.id("contact"), of: call.id("id"), by: call.user())
+            },
+        ]
+    }
+}
+
+struct ContactChange {
+    let name: String?
+    let email: Change<String>
+    let address: Change<String>
+    let allowsContact: Bool?
+    let firstName: Change<String>
+    let lastName: Change<String>
+    let isCompany: Bool?
+
+    @Sendable static func read(_ body: inout Body) -> Self {
+        Self(
+            name: body.change("name", OfflineGiftSchemas.name),
+            email: body.removableChange("email", OfflineGiftSchemas.email),
+            address: body.removableChange("address", OfflineGiftSchemas.address),
+            allowsContact: body.change("allowContact", .flag),
+            firstName: body.removableChange("firstName", OfflineGiftSchemas.name),
+            lastName: body.removableChange("lastName", OfflineGiftSchemas.name),
+            isCompany: body.change("company", .flag)
+        )
+    }
+
+    func apply(to details: inout ContactDetails) {
+        details.name = name ?? details.name
+        email.apply(to: &details.email)
+        address.apply(to: &details.address)
+        details.allowsContact = allowsContact ?? details.allowsContact
+        firstName.apply(to: &details.firstName)
+        lastName.apply(to: &details.lastName)
+        details.isCompany = isCompany ?? details.isCompany
+    }
+}
+
+package enum OfflineGiftSchemas {
+    package static let name = TextRule.text(1...ContactDetails.nameCharacters)
+    package static let email = EmailRule.email
+    package static let address = TextRule.text(1...ContactDetails.addressCharacters, lines: true)
+    package static let reference = TextRule.text(1...OfflineGift.referenceCharacters)
+    package static let note = TextRule.text(1...OfflineGift.noteCharacters, lines: true)
+
+    @Sendable static func details(_ body: inout Body) -> ContactDetails {
+        var details = ContactDetails(
+            name: body.required("name", name),
+            email: body.optional("email", email),
+            address: body.optional("address", address, "The postal address."),
+            allowsContact: body.optional("allowContact", .flag, or: false, "Whether they agreed to messages.")
+        )
+        details.firstName = body.optional("firstName", name)
+        details.lastName = body.optional("lastName", name)
+        details.isCompany = body.optional("company", .flag) ?? false
+        return details
+    }
+
+    @Sendable static func draft(_ body: inout Body) -> OfflineGifts.Draft {
+        let event = body.required("eventId", .id(EventID.self))
+        let amount = IntegerRule(range: 1...OfflineGift.maxAmount, unit: "minor units")
+        var entry = OfflineGiftEntry(
+            amount: body.required("amount", amount, "Minor units of the event's currency."),
+            date: body.required("date", .date, "The day on which it was received."),
+            method: body.required("method", .choice(OfflineGift.Method.self)),
+            donor: body.optional("donor", .object(details), "Finds or creates the contact."),
+            reference: body.optional("reference", reference, "Such as the number of a cheque."),
+            note: body.optional("note", note)
+        )
+        entry.showsName = body.optional("showName", .flag, "Whether public pages may name the donor.") ?? false
+        let contact = body.alternative(
+            "contactId",
+            .id(DonorID.self),
+            "The id of any donor, in place of `donor`."
+        )
+        body.check(
+            contact == nil || entry.donor == nil,
+            at: "contactId",
+            code: "conflict",
+            "must be absent if `donor` is given"
+        )
+        let sendsReceipt = body.optional("sendReceipt", .flag, or: false, "Whether to mail the receipt to the donor.")
+        return OfflineGifts.Draft(event: event, entry: entry, contact: contact, sendsReceipt: sendsReceipt)
+    }
+
+    static let gift = ResponseSchema<OfflineGift>("OfflineGift", giftBasics + giftDetails)
+
+    private static let giftBasics: [ResponseSchema<OfflineGift>.Member] = [
+        .id("id") { $0.id }, .id("organizationId") { $0.organization }, .id("eventId") { $0.event },
+        .integer("amount") { $0.money.amount }, .currency("currency") { $0.money.currency },
+        .member("date", .date) { $0.date },
+        .choice("method", OfflineGift.Method.allCases.map(\.name)) { $0.method.name },
+    ]
+
+    private static let giftDetails: [ResponseSchema<OfflineGift>.Member] = [
+        .choice("status", ["recorded", "void"]) { $0.isVoid ? "void" : "recorded" },
+        .id("contactId", .orAbsent) { $0.contact }, .text("reference", .orAbsent) { $0.reference },
+        .text("note", .orAbsent) { $0.note }, .id("importId", .orAbsent) { $0.importID },
+        .time("createdAt") { $0.recordedAt }, .time("voidedAt", .orAbsent) { $0.voidedAt },
+        .integer("refunded") { $0.refunded }, .flag("showName") { $0.showsName },
+    ]
+
+    static let contact = ResponseSchema<DonorRecord>(
+        "Contact",
+        [
+            .id("id") { $0.id }, .text("name") { $0.details.name }, .text("email", .orAbsent) { $0.details.email },
+            .text("address", .orAbsent) { $0.details.address }, .flag("allowContact") { $0.details.allowsContact },
+            .integer("gifts") { Int64($0.giftCount) }, .member("given", .list(of: .money)) { $0.given.all },
+            .text("firstName", .orAbsent) { $0.details.firstName },
+            .text("lastName", .orAbsent) { $0.details.lastName },
+            .flag("company") { $0.details.isCompany },
+        ]
+    )
+
+    package static func created(_ made: OfflineGift) -> RecordedResponse {
+        gift.recorded(made, location: "/v1/organizations/\(made.organization)/offline-gifts/\(made.id)")
+    }
+
+    package static func created(_ made: DonorRecord, in organization: OrganizationID) -> RecordedResponse {
+        contact.recorded(made, location: "/v1/organizations/\(organization)/contacts/\(made.id)")
+    }
+
+    /// The route of the receipt, which pages serve to browser sessions too.
+    package static func receiptRoute(_ services: APIServices) -> Route? {
+        OfflineGiftRoutes(services)?.receipt(organization: "organization")
+    }
+}
+
+extension Endpoint {
+    package static let recordOfflineGift = Endpoint.post("/v1/organizations/{id}/offline-gifts")
+    package static let createContact = Endpoint.post("/v1/organizations/{id}/contacts")
+}

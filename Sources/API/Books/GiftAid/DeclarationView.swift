@@ -1,0 +1,30 @@
+internal import APIFrame
+internal import APIPlatform
+
+/// A Gift Aid declaration, for staff and for its donor.
+struct DeclarationView: Sendable {
+    let id: String
+    let charity: String
+    let who: String
+    let home: String
+    let wording: String
+    let day: String
+    /// Nil while it is active.
+    let state: String?
+    let isOpen: Bool
+
+    init(_ found: GiftAidDeclaration, today: CalendarDate) {
+        (id, charity, wording) = (found.id.description, found.charity, found.wording)
+        (who, home) = (found.details.name, found.details.addressLine)
+        day = Self.text(found.madeOn)
+        state =
+            found.status == .void ? tr("Not valid") : found.cancelledFrom.map { tr("Cancelled from \(Self.text($0))") }
+        isOpen = found.isOpen(on: today)
+    }
+
+    private static func text(_ day: CalendarDate) -> String { TimeText.Parts(date: day, hour: 0, minute: 0).fullDate }
+}
+
+extension TaxDetails {
+    var addressLine: String { [street, town, region, postalCode, country].compactMap(\.self).joined(separator: ", ") }
+}

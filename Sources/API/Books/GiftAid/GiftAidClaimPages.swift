@@ -1,0 +1,92 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+
+/// Preparing, making and withdrawing Gift Aid claims.
+struct GiftAidClaimPages: OrganizerPageGroup {
+    let lookup: OrganizerLookup
+
+    private static let fields = ["from", "to", "imported"]
+
+    var routes: [PageRoute] {
+        [
+            PageRoute(GiftAidVisit.path, for: .users, show: showAll),
+            PageRoute(
+                GiftAidVisit.path + "/next-claim",
+                for: .users,
+                keeping: Self.fields,
+                show: showNext,
+                send: claim
+            ),
+            PageRoute(GiftAidVisit.path + "/claims/{claim}", for: .users, show: showOne, send: withdraw),
+        ]
+    }
+
+    private struct ListView: Sendable {
+        let claims: [GiftAidClaimView]
+        let more: String?
+    }
+
+    private struct ClaimView: Sendable {
+        /// Nil if the selection is invalid.
+        let claim: GiftAidClaimView?
+    }
+
+    @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
+        let visit = try await GiftAidVisit(call, platform)
+        let page = try await visit.giftAid.claims(call.page(limit: GiftAidVisit.pageSize))
+        let claims = page.items.map { GiftAidClaimView($0, visit) }
+        let view = ListView(claims: claims, more: call.next(page))
+        return .page("gift-aid-claims", view, title: "Gift Aid")
+    }
+
+    private static func selection(_ form: inout Form) -> GiftAid.Selection {
+        GiftAid.Selection(
+            from: form.optional("from", "From", .date),
+            to: form.optional("to", "To", .date),
+            includesImported: form.isTicked("imported")
+        )
+    }
+
+    @Sendable private func showNext(_ call: PageCall) async throws -> PageReply {
+        let visit = try await GiftAidVisit(call, platform)
+        var (form, next): (Form, GiftAidClaimView?) = (call.form, nil)
+        do {
+            if form.faults.isEmpty {
+                next = GiftAidClaimView(try await visit.giftAid.preview(call.read(Self.selection)), visit)
+            }
+        } catch let rejection as FormRejection {
+            form = rejection.form
+        } catch let error as DomainError where !Problem(error).faults.isEmpty {
+            form = form.refused(Problem(error))
+        }
+        let view = ClaimView(claim: next)
+        return .page("gift-aid-next", view, title: "The next Gift Aid claim", form: form)
+    }
+
+    @Sendable private func claim(_ call: PageCall) async throws -> PageReply {
+        let visit = try await GiftAidVisit(call, platform)
+        let selection = try call.read(Self.selection)
+        let key = try call.formKey(for: .claimGiftAid.with(visit.giftAid.organization))
+        let response = try await call.runIdempotent {
+            try await visit.giftAid.claim(selection, once: key, answer: GiftAidSchemas.claimed)
+        }
+        return .redirect("\(visit.root)/claims/\(try response.made(GiftAidClaimID.self))")
+    }
+
+    @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
+        let visit = try await GiftAidVisit(call, platform)
+        let claim = GiftAidClaimView(try await visit.giftAid.schedule(call.id("claim")), visit)
+        let view = ClaimView(claim: claim)
+        return .page("gift-aid-claim", view, title: "Gift Aid claim " + claim.id)
+    }
+
+    @Sendable private func withdraw(_ call: PageCall) async throws -> PageReply {
+        let visit = try await GiftAidVisit(call, platform)
+        try call.read { form in
+            if !form.isTicked("unpaid") { form.refuse("unpaid", "Withdraw", "Confirm that HMRC has not accepted it.") }
+        }
+        try await call.repeating { _ = try await visit.giftAid.withdraw(call.id("claim")) }
+        return .redirect(visit.root)
+    }
+}

@@ -1,0 +1,145 @@
+package import APIKit
+package import APIPlatform
+internal import APISpreadsheets
+
+package struct GiftAidClaimRoutes: RouteGroup {
+    package static let title = "Gift Aid claims"
+    package static let about = """
+        A claim has up to 1,000 gifts that no earlier claim has, and adjustments for claimed gifts that no longer \
+        qualify. Amounts are in pence. For managers and owners, who submit it to HMRC themselves.
+        """
+    package static let problems = [nothingToClaim, laterClaim, withdrawn]
+
+    private static let nothingToClaim = ProblemKind("nothing-to-claim", 409, "No gift can be claimed.")
+    private static let laterClaim = ProblemKind("later-claim", 409, "Another claim has been made or withdrawn since.")
+    private static let withdrawn = ProblemKind("claim-withdrawn", 409, "The claim is withdrawn.")
+    private static let aboutFrom = "The first day of the gifts; four years ago by default."
+    private static let aboutTo = "The last day; today by default."
+    private static let aboutImported = "True if nobody has claimed the imported gifts elsewhere."
+    private static let from = QueryParameter("from", .date, aboutFrom)
+    private static let to = QueryParameter("to", .date, aboutTo)
+    private static let imported = QueryParameter("includeImported", .flag, aboutImported)
+    fileprivate static let path = "/v1/organizations/{id}/gift-aid"
+
+    private let platform: Platform
+
+    package init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+    }
+
+    package var routes: [Route] { reads + changes + exclusions }
+
+    private var reads: [Route] {
+        [
+            Route(
+                .get(Self.path + "/next-claim"),
+                "Returns what a claim would contain now.",
+                for: .users(foreign: 403),
+                query: [Self.from, Self.to, Self.imported],
+                reply: .value(GiftAidSchemas.schedule)
+            ) { call in
+                let selection = try GiftAid.Selection(
+                    from: call.parameter(Self.from),
+                    to: call.parameter(Self.to),
+                    includesImported: call.parameter(Self.imported) ?? false
+                )
+                return try await platform.giftAid(call).preview(selection)
+            },
+            Route(
+                .get(Self.path + "/claims"),
+                "Lists the claims, newest first.",
+                for: .users(foreign: 403),
+                reply: .page(GiftAidSchemas.claim)
+            ) { call in
+                try await platform.giftAid(call).claims(call.page)
+            },
+            Route(
+                .get(Self.path + "/claims/{claim}"),
+                "Returns a claim with its lines.",
+                for: .users(foreign: 403),
+                reply: .value(GiftAidSchemas.schedule)
+            ) { call in
+                try await platform.giftAid(call).schedule(call.id("claim"))
+            },
+            Route(
+                .exportGiftAid,
+                "Exports a claim in the columns of HMRC's schedule. The activity log records it.",
+                for: .users(foreign: 403),
+                reply: .donorExport,
+                problems: [Self.withdrawn]
+            ) { call in
+                DonorExport(try await platform.giftAid(call).export(call.id("claim")))
+            },
+        ]
+    }
+
+    private var changes: [Route] {
+        [
+            Route(
+                .claimGiftAid,
+                "Makes the next claim.",
+                for: .users(foreign: 403),
+                key: .optional,
+                body: Self.selection,
+                reply: .recorded(GiftAidSchemas.claim),
+                problems: [Self.nothingToClaim, Self.laterClaim, .upgradeNotFinished]
+            ) { call in
+                try await platform.giftAid(call).claim(call.body, once: call.key, answer: GiftAidSchemas.claimed)
+            },
+            Route(
+                .post(Self.path + "/claims/{claim}/withdraw"),
+                "Takes back the latest claim, if HMRC has not accepted it. Idempotent.",
+                for: .users(foreign: 403),
+                reply: .value(GiftAidSchemas.claim),
+                problems: [Self.laterClaim, .upgradeNotFinished]
+            ) { call in
+                try await platform.giftAid(call).withdraw(call.id("claim"))
+            },
+        ]
+    }
+
+    private var exclusions: [Route] {
+        [
+            Route(
+                .get(Self.path + "/exclusions"),
+                "Lists the gifts that are excluded from claims.",
+                for: .users(foreign: 403),
+                reply: .page(GiftAidSchemas.exclusion)
+            ) { call in
+                try await platform.giftAid(call).excludedGifts(call.page)
+            },
+            Route(
+                .put(Self.path + "/exclusions/{gift}"),
+                "Excludes a gift. If it was claimed, the next claim repays it.",
+                for: .users(foreign: 403),
+                reply: .nothing,
+                problems: [.upgradeNotFinished]
+            ) { call in
+                try await platform.giftAid(call).setExcluded(true, gift: call.id("gift", as: TransferID.self).rawValue)
+            },
+            Route(
+                .delete(Self.path + "/exclusions/{gift}"),
+                "Lets an excluded gift be claimed again.",
+                for: .users(foreign: 403),
+                reply: .nothing,
+                problems: [.upgradeNotFinished]
+            ) { call in
+                try await platform.giftAid(call).setExcluded(false, gift: call.id("gift", as: TransferID.self).rawValue)
+            },
+        ]
+    }
+
+    @Sendable private static func selection(_ body: inout Body) -> GiftAid.Selection {
+        GiftAid.Selection(
+            from: body.alternative("from", .date, aboutFrom),
+            to: body.alternative("to", .date, aboutTo),
+            includesImported: body.optional("includeImported", .flag, or: false, aboutImported)
+        )
+    }
+}
+
+extension Endpoint {
+    package static let claimGiftAid = Endpoint.post(GiftAidClaimRoutes.path + "/claims")
+    package static let exportGiftAid = Endpoint.get(GiftAidClaimRoutes.path + "/claims/{claim}/schedule.csv")
+}

@@ -1,0 +1,47 @@
+internal import APIGiving
+internal import APIPlatform
+internal import PDF
+
+extension CharitiesCapability: MailDocumentProvider {
+    static func mailPrinters(_ platform: Platform) -> [String: MailPrinter] {
+        let receipts = platform.receipts
+        @Sendable func attach(
+            _ found: [Receipt],
+            _ mail: MailContext,
+            id: UInt64? = nil
+        ) async throws -> MailAttachment? {
+            guard let first = found.first else { return nil }
+            let document = try await found.document(in: mail.language, size: nil, platform)
+            return try await MailAttachment(
+                pdf: document,
+                named: id.map { "receipt-\($0)" } ?? first.fileName,
+                platform
+            )
+        }
+        return [
+            MailDocument.receipt: { document, mail in
+                guard let user = mail.user else { return nil }
+                let found = try await receipts.receipts(
+                    ofDonation: DonationID(document.id),
+                    by: user,
+                    in: mail.snapshot
+                )
+                return try await attach(found, mail, id: document.id)
+            },
+            MailDocument.ticketReceipt: { document, mail in
+                guard let user = mail.user else { return nil }
+                return try await attach([receipts.receipt(ofReservation: ReservationID(document.id), by: user)], mail)
+            },
+            DonorsCapability.receiptDocument: { document, mail in
+                guard let organization = mail.text("organization").flatMap({ OrganizationID($0) }) else { return nil }
+                let found = try await receipts.receipt(ofOfflineGift: OfflineGiftID(document.id), of: organization)
+                try await receipts.markMailed(found)
+                return try await attach([found], mail, id: document.id)
+            },
+            MailDocument.registered: { document, mail in
+                try await attach([mail.registeredDocuments()[Int(document.id)]], mail)
+            },
+            MailDocument.statement: { _, mail in try await attach(receipts.statements(in: mail), mail) },
+        ]
+    }
+}

@@ -1,0 +1,39 @@
+internal import APIGiving
+internal import APIPlatform
+internal import APISpreadsheets
+
+extension DonorExport {
+    /// One row for each receipt, with what a mail merge needs to fill in a prescribed form.
+    init(receipts: @escaping @Sendable ([UInt8]?) async throws -> Page<Receipt>) {
+        let header = [
+            "Number", "Status", "Certify", "Replaces", "Replaced by", "Issued on", "Name", "Postal address", "Date",
+            "Cause", "Method", "Paid", "Returned", "Value received", "Eligible amount", "Currency",
+            "Amount in German words", "Waiver of expenses", "Country", "Organization", "Organization address",
+            "Charity or tax number",
+        ]
+        self.init(name: "receipts", header: header + ReceiptSettings.Field.allCases.map(\.label)) {
+            try await receipts($0).map(Self.cells)
+        }
+    }
+
+    private static func cells(of receipt: Receipt) -> [String?] {
+        let (issuer, first, eligible) = (receipt.issuer, receipt.lines[0], receipt.sum(\.eligible))
+        // A tax receipt has certified its gift already.
+        let needsForm = receipt.isValid && receipt.isCertifiable && receipt.taxForm == nil && eligible.amount > 0
+        var cells: [String?] = [cell(receipt.issuedNumber), receipt.status, needsForm ? "yes" : "no"]
+        cells += [receipt.replaces.first.map(cell), receipt.replacedBy.map(cell)]
+        cells.append(receipt.issuedAt.map { NamedTimeZone(storedOrUTC: issuer.timeZone).date(at: $0).description })
+        cells += [receipt.recipient.name, receipt.recipient.address, first.date.description]
+        cells += [receipt.lines.map(\.cause).joined(separator: ", "), first.method]
+        let amounts = [receipt.sum(\.money.amount), receipt.sum(\.returned), receipt.sum(\.valueReceived), eligible]
+        cells += amounts.map { number($0) }
+        cells += [eligible.currency.code, GermanNumerals.words(eligible), "no", receipt.settings?.country?.name]
+        cells += [issuer.name, issuer.address, issuer.registrationNumber]
+        return cells + ReceiptSettings.Field.allCases.map { receipt.settings?.values[$0] }
+    }
+
+    /// A spreadsheet would round a bare number of 19 digits.
+    private static func cell(_ number: ReceiptNumber) -> String {
+        if case .serial = number { "\(number)" } else { "#\(number)" }
+    }
+}

@@ -1,0 +1,83 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+
+/// An organization's country profile, signatory and legal text.
+struct ReceiptSettingsPages: OrganizerPageGroup {
+    let lookup: OrganizerLookup
+
+    var routes: [PageRoute] {
+        [PageRoute("/organizations/{organization}/receipt-settings", for: .users, show: show, send: save)]
+    }
+
+    private struct Country: Sendable {
+        let code: String
+        let text: String
+        let isChosen: Bool
+    }
+
+    private struct Input: Sendable {
+        let label: String
+        let hint: String
+        let limit: Int
+        let isLong: Bool
+        let field: FormField
+
+        init(_ setting: ReceiptSettings.Field, _ form: Form) {
+            let countries = CountryProfile.allCases.filter { $0.requiredFields.contains(setting) }.map(\.title)
+            label = setting.label
+            hint = setting.hint + (countries.isEmpty ? "" : " Required in \(countries.joined(separator: ", ")).")
+            limit = setting.maxCharacters
+            isLong = setting == .legalText
+            let error = form.faults.first { $0.name == setting.name }?.detail
+            field = FormField(name: setting.name, value: form.text(setting.name) ?? "", error: error)
+        }
+    }
+
+    private struct View: Sendable {
+        let countries: [Country]
+        let inputs: [Input]
+        let isSaved: Bool
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let visit = try await OrganizationVisit(call, as: .owner, platform)
+        guard visit.identity != nil else { throw Problem.notFound() }
+        let settings = try await platform.receipts.settings(of: visit.id, for: call.user())
+        var form = call.form
+        if call.request.isRead {
+            form.suggest(settings.country?.name, for: "country")
+            for field in ReceiptSettings.Field.allCases { form.suggest(settings.values[field], for: field.name) }
+        }
+        let view = View(
+            countries: CountryProfile.allCases.map {
+                Country(code: $0.name, text: $0.title, isChosen: $0.name == form.text("country"))
+            },
+            inputs: ReceiptSettings.Field.allCases.map { Input($0, form) },
+            isSaved: call.query["saved"] != nil
+        )
+        return .page("receipt-settings", view, title: "Tax receipts: " + visit.name, form: form)
+    }
+
+    @Sendable private func save(_ call: PageCall) async throws -> PageReply {
+        let visit = try await OrganizationVisit(call, as: .owner, platform)
+        let settings = try call.read { form in
+            var settings = ReceiptSettings(country: form.optional("country", "Country", .choice(CountryProfile.self)))
+            for field in ReceiptSettings.Field.allCases {
+                settings.values[field] = form.optional(field.name, field.label, field.rule)
+            }
+            return settings
+        }
+        do {
+            try await call.repeating { try await platform.receipts.save(settings, of: visit.id, by: call.user()) }
+        } catch let error as DomainError where error.kind == .invalid {
+            var form = call.form
+            for fault in error.faults {
+                let field = ReceiptSettings.Field.allCases.first { "/" + $0.name == fault.pointer }
+                form.refuse(field?.name ?? "country", field?.label ?? "Country", "It \(fault.detail).")
+            }
+            throw FormRejection(form: form)
+        }
+        return .redirect(visit.home + "/receipt-settings?saved=1")
+    }
+}

@@ -1,0 +1,160 @@
+internal import APIGiving
+package import APIKit
+package import APIPlatform
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+internal import PDF
+
+/// Yearly statements per organization.
+package struct StatementRoutes: RouteGroup {
+    package static let title = "Yearly statements"
+    package static let about = """
+        A statement lists one donor's gifts to one organization in one of its tax years, less refunds and chargebacks. \
+        Dates are in the organization's time zone or, if it has none, in each event's. A tax year is named after the \
+        calendar year of its first day.
+        """
+    package static let problems = [mailedRecently]
+
+    private static let mailedRecently = ProblemKind("mailed-recently", 409, "These statements were mailed recently.")
+    private static let years = IntegerRule.integer(1970...9_998)
+    private static let year = QueryParameter<IntegerRule>("year", years, "Defaults to the tax year that is running.")
+
+    private let platform: Platform
+    private let printer: PDFRoutes
+
+    package init?(_ services: APIServices) {
+        guard let platform = services.platform, let printer = PDFRoutes(services) else { return nil }
+        self.platform = platform
+        self.printer = printer
+    }
+
+    package var routes: [Route] { ofDonors + ofOrganizers }
+
+    private var ofDonors: [Route] {
+        [
+            Route(
+                .get("/v1/users/me/statements"),
+                "Lists the organizations and tax years in which the caller has given, newest year first.",
+                for: .users,
+                guests: .address,
+                reply: .value(Self.list)
+            ) { call in
+                try await platform.services.database.snapshot().statements(of: call.user())
+            },
+            Route(
+                .donorStatement,
+                "Returns the caller's statement from one organization.",
+                details: "Each name that the caller has given under has its own pages, and so have anonymous gifts.",
+                for: .users(foreign: 200),
+                guests: .address,
+                query: [Self.year, PDFRoutes.size],
+                reply: .paper,
+                problems: [PDFRoutes.tooManyGifts, PDFRoutes.noFonts]
+            ) { call in
+                let (id, user): (OrganizationID, UserID) = (try call.id("organization"), try call.user())
+                let snapshot = try await platform.services.database.snapshot()
+                let year = try await year(call, id, snapshot)
+                return try await printer.print(platform.receipts.statements(ofUser: user, from: id, year: year), call)
+            },
+        ]
+    }
+
+    private var ofOrganizers: [Route] {
+        [
+            Route(
+                .contactStatement,
+                "Returns the statement of a contact or another donor, and issues it if necessary. For managers.",
+                for: .users(foreign: 403),
+                query: [Self.year, PDFRoutes.size],
+                reply: .paper,
+                problems: [PDFRoutes.tooManyGifts, PDFRoutes.noFonts]
+            ) { call in
+                // The page that serves this file has another name for the parameter.
+                let id = try call.id(
+                    call.context.parameters.get("id") != nil ? "id" : "organization",
+                    as: OrganizationID.self
+                )
+                let snapshot = try await platform.services.database.snapshot()
+                // As with the donor list, the admin role gives no access to an organization's contacts.
+                try await platform.services.require(.manager, in: id, Actor(user: call.user(), roles: []), snapshot)
+                let year = try await year(call, id, snapshot)
+                let statement = try await platform.receipts.statement(ofDonor: call.id("contact"), from: id, year: year)
+                return try await printer.print([statement], call)
+            },
+            Route(
+                .mailStatements,
+                "Mails each donor of a tax year their statement. For managers of an approved organization.",
+                details: """
+                    A donor record gets one statement. Anonymous gifts get a separate one. A year can be mailed again \
+                    after 24 hours.
+                    """,
+                for: .users(foreign: 403),
+                key: .optional,
+                body: Self.chosenYear,
+                reply: .recorded(Self.mailing, statuses: [202]),
+                problems: [
+                    .organizationNotApproved, .organizationHidden, Self.mailedRecently, ProblemKind.noMailServer,
+                    .upgradeNotFinished,
+                ]
+            ) { call in
+                try await platform.statements
+                    .mail(year: call.body, of: call.id("id"), call.actor(), once: call.key, answer: Self.started)
+            },
+            Route(
+                .get("/v1/organizations/{id}/statement-mailings"),
+                "Lists the latest mailing of each tax year. For managers.",
+                for: .users(foreign: 403),
+                reply: .page(Self.mailing.stored)
+            ) { call in
+                try await platform.statements.mailings(of: call.id("id"), call.page, call.actor())
+            },
+        ]
+    }
+
+    private func year(_ call: Call<Void>, _ id: OrganizationID, _ snapshot: Snapshot) async throws -> Int {
+        if let year = try call.parameter(Self.year) { return Int(year) }
+        return platform.statements.currentYear(of: try await snapshot.profile(of: id))
+    }
+
+    // MARK: Schemas
+
+    private static let summary = ResponseSchema<YearlyStatement>(
+        "YearlyStatement",
+        [
+            .id("organizationId") { $0.organization },
+            .text("organization", .orNull, "Null for the causes of a person.") { $0.issuer?.name },
+            .integer("year") { Int64($0.period.year) }, .member("from", .date) { $0.period.first },
+            .member("to", .date, "The last day, or today if the year is running.") { $0.period.last },
+            .integer("count") { Int64($0.lines.count) },
+            .member("totals", .list(of: .money), "By currency, less refunds and chargebacks.") { $0.lines.totals },
+        ]
+    )
+
+    private static let list = ResponseSchema<[YearlyStatement]>(
+        "YearlyStatements",
+        [.member("items", .list(of: summary)) { $0 }]
+    )
+
+    private static let mailing = ResponseSchema<StatementMailing>(
+        "StatementMailing",
+        [
+            .integer("year") { Int64($0.year) },
+            .choice("status", ["running", "finished"]) { $0.isFinished ? "finished" : "running" },
+            .integer("sent", "The statements queued for mail, without those of anonymous gifts.") { Int64($0.sent) },
+            .time("startedAt") { $0.startedAt },
+        ]
+    )
+
+    @Sendable private static func chosenYear(_ body: inout Body) -> Int { Int(body.required("year", years)) }
+
+    package static func started(_ new: StatementMailing) -> RecordedResponse {
+        mailing.recorded(new, status: 202, location: "/v1/organizations/\(new.organization)/statement-mailings")
+    }
+}
+
+extension Endpoint {
+    package static let donorStatement = Endpoint.get("/v1/users/me/statements/{organization}")
+    package static let contactStatement = Endpoint.get("/v1/organizations/{id}/contacts/{contact}/statement")
+    package static let mailStatements = Endpoint.post("/v1/organizations/{id}/statement-mailings")
+}

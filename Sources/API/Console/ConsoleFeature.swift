@@ -1,0 +1,9 @@
+package import APIFrame
+
+package enum ConsoleFeature: PageFeature {
+    package static let files = EmbeddedFiles.all
+    package static let pageGroups: [any PageGroup.Type] = [
+        ModerationPages.self, ConsoleOverviewPages.self, ConsolePages.self, DebtPages.self, LedgerPages.self,
+        PayoutQueuePages.self, ReconciliationPages.self, SettingsHistoryPages.self, SettingsPages.self,
+    ]
+}

@@ -1,0 +1,7 @@
+package import APIPlatform
+
+extension LedgerCapability: RouteProvider {
+    package static let routeGroups: [any RouteGroup.Type] = [
+        LedgerRoutes.self, ReconciliationRoutes.self, TestModeRoutes.self,
+    ]
+}

@@ -1,0 +1,97 @@
+package import APIPlatform
+internal import KVStore
+package import Logging
+internal import ServiceLifecycle
+
+/// Runs on every node: follows the ledger's mode, starts reconciliation when it is due, and logs what operators must
+/// know.
+///
+/// Reconciliation is not a queued job, because a job that an operator drops would end it for good.
+package struct LedgerMonitor: Service {
+    private static let interval = Duration.seconds(5)
+    /// The number of rounds after which a node that made no run reads the report again.
+    private static let reportRounds = 6
+
+    private let platform: Platform
+    private let logger: Logger
+
+    package init(_ platform: Platform, logger: Logger) {
+        self.platform = platform
+        self.logger = logger
+    }
+
+    struct State {
+        var hasCheckedEarlierData = false
+        var rounds = 0
+        var loggedMode: SetupCheck?
+        var loggedDifferences = 0
+    }
+
+    package func run() async throws {
+        try? await cancelWhenGracefulShutdown {
+            var state = State()
+            while true {
+                let hasRun = await round(&state)
+                // Until the store first responds, pages may show the wrong mode.
+                try await Task.sleep(for: hasRun ? Self.interval : .seconds(1))
+            }
+        }
+    }
+
+    /// - Returns: False if the store could not be read.
+    @discardableResult
+    func round(_ state: inout State) async -> Bool {
+        do {
+            try await followMode(&state)
+            try await reconcile(&state)
+        } catch let error as GatewayUnavailable {
+            logger.error("Reconciliation with the payment gateway failed.", metadata: ["reason": "\(error.reason)"])
+        } catch is TransactionError {
+            return false
+        } catch is CancellationError {
+        } catch {
+            logger.error("Reconciliation failed.", metadata: ["error": "\(error)"])
+        }
+        return true
+    }
+
+    private func followMode(_ state: inout State) async throws {
+        let ledger = platform.payments.ledger
+        if !state.hasCheckedEarlierData, platform.services.database.level >= .realMoney {
+            try await ledger.adoptEarlierData()
+            _ = try await ledger.earlierTestMoney()
+            state.hasCheckedEarlierData = true
+        }
+        let check = SetupCheck(stored: try await ledger.storedMode(), ledger)
+        guard check.status != state.loggedMode?.status else { return }
+        state.loggedMode = check
+        let metadata: Logger.Metadata = ["detail": "\(check.detail)"]
+        switch check.status {
+        case .ok: break
+        case .warning: logger.warning("The cluster is in test mode.", metadata: metadata)
+        case .failed: logger.error("This node refuses card payments and top-ups.", metadata: metadata)
+        }
+    }
+
+    private func reconcile(_ state: inout State) async throws {
+        let reconciliation = platform.reconciliation
+        guard reconciliation.isSupported, platform.services.database.level >= .realMoney else { return }
+        defer { state.rounds += 1 }
+        if state.rounds % Self.reportRounds == 0 {
+            _ = try await reconciliation.report()
+            // Lets this node resolve incidents that were raised elsewhere, or before its restart.
+            await platform.notifications.incidents.open()
+        }
+        // A copy of the data would book all of the original's new payments as unmatched.
+        guard try await platform.effects.setting().record.mode == .run,
+            let count = try await reconciliation.runIfDue()?.differences.count
+        else { return }
+        if count > 0, count != state.loggedDifferences {
+            logger.warning(
+                "The ledger differs from the payment gateway; run galactl ledger reconcile.",
+                metadata: ["differences": "\(count)"]
+            )
+        }
+        state.loggedDifferences = count
+    }
+}

@@ -1,0 +1,142 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIKit
+internal import APIPlatform
+internal import KVStore
+
+/// The console's moderation of events and organizers: the web equivalent of `galactl event` and `galactl organizer`.
+struct ModerationPages: PageGroup {
+    private static let pageSize = 30
+
+    private let platform: Platform
+    private let users: UserModerationPages?
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+        users = UserModerationPages(services)
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/console/moderation", for: .admins, keeping: ["q", "only"], show: showAll),
+            PageRoute("/console/moderation/events/{event}", for: .admins, show: showOne, send: change),
+        ] + OrganizationModerationPages(platform: platform).routes + (users?.routes ?? [])
+    }
+
+    // MARK: List
+
+    private struct Row: Sendable {
+        let id: String
+        let name: String
+        let organizer: String
+        let status: String?
+        let unlisted: ListingNote?
+    }
+
+    private struct All: Sendable {
+        let filters: [MenuLink]
+        let events: [Row]
+        let isEmpty: Bool
+        let more: String?
+    }
+
+    @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
+        let only = call.form.text("only").flatMap { Listing(rawValue: $0) }
+        let page = try await platform.events.review(
+            call.page(limit: Self.pageSize),
+            only: only,
+            words: call.form.text("q").map { String($0.prefix(200)) },
+            under: platform.policy,
+            call.actor()
+        )
+        let query = call.form.query(["q", "only"])
+        let view = All(
+            filters: filters(current: only),
+            events: page.items.map(Self.row),
+            isEmpty: page.items.isEmpty,
+            more: call.next(page).map { query.isEmpty ? $0 : $0 + "&" + query }
+        )
+        return .page("moderation", view, title: "Moderation")
+    }
+
+    private static func row(_ reviewed: Events.Reviewed) -> Row {
+        let event = reviewed.event
+        return Row(
+            id: event.id.description,
+            name: event.details.name,
+            organizer: reviewed.organizer ?? "an operator or a former user",
+            status: event.status == .open ? nil : CountText.capital(event.status.name),
+            unlisted: ListingNote(reviewed.listing)
+        )
+    }
+
+    // MARK: One event
+
+    private struct One: Sendable {
+        let row: Row
+        let owner: String
+        let organization: String
+        let isHidden: Bool
+        let isHiddenWithOrganization: Bool
+        let needsApproval: Bool
+        let isApproved: Bool
+        let isOpen: Bool
+        let canEnd: Bool
+        let hasTickets: Bool
+    }
+
+    @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
+        let reviewed = try await platform.events.review(call.id("event"), under: platform.policy, call.actor())
+        let event = reviewed.event
+        let view = One(
+            row: Self.row(reviewed),
+            owner: event.owner.description,
+            organization: event.organizationID.description,
+            isHidden: event.isHiddenItself,
+            isHiddenWithOrganization: event.isHiddenWithOrganization,
+            needsApproval: platform.policy.listsApprovedOnly,
+            isApproved: try await platform.events.isApproved(event.organizationID),
+            isOpen: event.status == .open,
+            canEnd: event.status != .cancelled,
+            hasTickets: try await !platform.tickets.types.availability(of: event.id).types.isEmpty
+        )
+        return .page("moderation-event", view, title: "Moderate " + event.details.name)
+    }
+
+    @Sendable private func change(_ call: PageCall) async throws -> PageReply {
+        let (events, actor) = (platform.events, try call.actor())
+        let event = try await events.event(call.id("event")).record
+        switch call.form.text("step") {
+        case "hide": try await call.repeating { _ = try await events.setHidden(true, event.id, actor) }
+        case "show": try await call.repeating { _ = try await events.setHidden(false, event.id, actor) }
+        case "approve": try await call.repeating { try await events.approveOrganizer(of: event.id, actor) }
+        case "unapprove":
+            try await call.repeating { try await events.withdrawApproval(of: event.organizationID, actor) }
+        case "close": try await end(event.id, as: .closed, .closeEvent, call)
+        case "cancel": try await end(event.id, as: .cancelled, .cancelEvent, call)
+        default: throw FormRejection(form: call.form.withNotice("Please choose an action"))
+        }
+        return .redirect("/console/moderation/events/\(event.id)")
+    }
+
+    private func end(_ id: EventID, as status: Event.Status, _ endpoint: Endpoint, _ call: PageCall) async throws {
+        let key = try call.key(for: endpoint.with(id), choosing: .null)
+        _ = try await call.runIdempotent {
+            try await platform.events.bring(id, to: status, by: call.actor(), once: key) { event in
+                EventSchemas.event.recorded(RecordResponse(event), status: 200)
+            }
+        }
+    }
+
+    private func filters(current: Listing?) -> [MenuLink] {
+        var lists: [(only: Listing?, query: String, text: String)] = [(nil, "", "All events")]
+        if platform.policy.listsApprovedOnly {
+            lists.append((.awaitingApproval, "?only=awaiting-approval", "To approve"))
+        }
+        lists.append((.hidden, "?only=hidden", "Hidden"))
+        return lists.map {
+            MenuLink(address: "/console/moderation" + $0.query, text: $0.text, isCurrent: $0.only == current)
+        }
+    }
+}

@@ -1,0 +1,152 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import KVStore
+
+/// The console's pages for a user's block, bounce mark, admin role and second factor.
+struct UserModerationPages: PageGroup {
+    private static let pageSize = 30
+
+    private let platform: Platform
+    private let users: UserAccounts
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform, let users = services.users else { return nil }
+        self.platform = platform
+        self.users = users
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/console/moderation/users", for: .admins, keeping: ["q"], show: showAll),
+            PageRoute("/console/moderation/users/{user}", for: .admins, show: showOne, send: change),
+        ]
+    }
+
+    private struct Row: Sendable {
+        let id: String
+        let username: String
+        let since: Moment
+    }
+
+    private struct Admin: Sendable {
+        let id: String
+        let username: String
+        let name: String
+    }
+
+    private struct All: Sendable {
+        let admins: [Admin]
+        let unknown: String?
+        let blocked: [Row]
+        let more: String?
+    }
+
+    @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
+        let typed = call.form.text("q")
+        if let typed, let user = try await find(typed) { return .redirect("/console/moderation/users/\(user)") }
+        let page = try await users.accounts.blocks(call.page(limit: Self.pageSize), call.actor())
+        var rows: [Row] = []
+        for block in page.items.map(\.record) {
+            let name = try await user(block.user)?.username.description ?? "A former user"
+            rows.append(
+                Row(id: "\(block.user)", username: name, since: Moment(block.since, now: platform.services.now))
+            )
+        }
+        let view = All(
+            admins: try await admins(),
+            unknown: typed,
+            blocked: rows,
+            more: call.next(page)
+        )
+        return .page("moderation-users", view, title: "User moderation")
+    }
+
+    private func admins() async throws -> [Admin] {
+        let snapshot = try await platform.services.database.snapshot()
+        let agents = try await ListCursor { try await snapshot.agents($0) }.collect()
+        return try await snapshot.users(agents).compactMap(\.self).filter { $0.roles.contains(.admin) }
+            .map { Admin(id: "\($0.id)", username: "\($0.username)", name: $0.profile.name) }
+    }
+
+    /// A user name comes last, so that nobody can pose as another user by taking their id or address as a name.
+    private func find(_ text: String) async throws -> UserID? {
+        if let id = UserID(text), try await user(id) != nil { return id }
+        if Profile.isAddress(text),
+            let id = try await platform.services.database.snapshot().userID(confirmed: FoldedAddress(text))
+        {
+            return id
+        }
+        guard let name = Username(text) else { return nil }
+        return try await users.accounts.user(named: name)?.record.id
+    }
+
+    private func user(_ id: UserID) async throws -> User? {
+        try await platform.services.database.snapshot().user(id)
+    }
+
+    private struct One: Sendable {
+        let id: String
+        let username: String
+        let name: String
+        let email: String
+        let isBlocked: Bool
+        let isBounced: Bool
+        let messages: String
+        let hasAccount: Bool
+        let hasAdminRole: Bool
+        let hasSecondFactor: Bool
+    }
+
+    @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
+        let user = try await users.accounts.user(call.id("user")).record
+        let view = One(
+            id: user.id.description,
+            username: user.username.description,
+            name: user.profile.name,
+            email: user.profile.email,
+            isBlocked: try await users.accounts.isBlocked(user.id),
+            isBounced: try await platform.notifications.inbox.preferences(of: user.id).isBounced,
+            messages: "/console/deliveries?q=" + URLText.encoded(user.profile.email),
+            hasAccount: !user.id.isGuest,
+            hasAdminRole: user.roles.contains(.admin),
+            hasSecondFactor: try await users.accounts.secondFactor(of: user.id, in: nil).isActive
+        )
+        return .page("moderation-user", view, title: "Moderate \(user.username)")
+    }
+
+    @Sendable private func change(_ call: PageCall) async throws -> PageReply {
+        let (user, actor): (UserID, Actor) = (try call.id("user"), try call.actor())
+        try await call.repeating {
+            switch call.form.text("step") {
+            case "block": users.revocations.note(try await users.accounts.block(user, actor))
+            case "unblock": try await users.accounts.unblock(user, actor)
+            case "clear-bounce": try await platform.notifications.bounces.clear(for: user)
+            case "make-admin":
+                try Self.requireConfirmation(call)
+                try await changeRoles(of: user, actor) { $0.union(.admin) }
+            case "remove-admin": try await changeRoles(of: user, actor) { $0.subtracting(.admin) }
+            case "remove-second-factor":
+                try Self.requireConfirmation(call)
+                users.revocations.note(try await users.accounts.resetSecondFactor(of: user, actor))
+            default: throw FormRejection(form: call.form.withNotice("Please choose an action"))
+            }
+        }
+        return .redirect("/console/moderation/users/\(user)")
+    }
+
+    private static func requireConfirmation(_ call: PageCall) throws(FormRejection) {
+        guard call.form.isTicked("sure") else {
+            throw FormRejection(form: call.form.withNotice("Please tick the box to confirm"))
+        }
+    }
+
+    private func changeRoles(of id: UserID, _ actor: Actor, _ change: (Roles) -> Roles) async throws {
+        let user = try await users.accounts.user(id)
+        let roles = change(user.record.roles)
+        // Setting roles ends the user's sessions, which a repeated submission must not do again.
+        guard roles != user.record.roles else { return }
+        let changed = try await users.accounts.setRoles(roles, of: id, ifVersion: user.version, actor)
+        users.revocations.note(changed.revocation)
+    }
+}

@@ -1,0 +1,28 @@
+internal import APIPlatform
+
+/// Finds the payouts that wait for an admin.
+///
+/// Payouts have no index by status. A closed one never reopens, so each scan remembers where the next can stop.
+actor OpenPayouts {
+    /// A payout's id is minted before its commit, so a new one can appear behind the most recent ones.
+    private static let commitMargin = Duration.seconds(3_600)
+
+    /// This payout and all older ones are closed.
+    private(set) var closedThrough: PayoutID?
+
+    /// Returns all payouts with an open status, as one page.
+    func list(_ status: Payout.Status, of payouts: Payouts, at now: Instant) async throws -> Page<Payout> {
+        let end = closedThrough
+        var found: [Payout] = []
+        var boundary: PayoutID?
+        let pageSize = end == nil ? PageRequest.limits.upperBound : PageRequest.usualLimit
+        for try await payout in ListCursor(pageSize: pageSize, { try await payouts.all($0) }) {
+            if let end, payout.id <= end { break }
+            if payout.status == status { found.append(payout) }
+            let isSettled = !payout.status.isOpen && now.duration(since: payout.made) > Self.commitMargin
+            boundary = isSettled ? boundary ?? payout.id : nil
+        }
+        closedThrough = boundary ?? closedThrough
+        return Page(items: found, places: found.map { _ in [] }, next: nil)
+    }
+}

@@ -1,0 +1,173 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import APIStore
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// The console's equivalent of `galactl config get`, `set` and `unset`.
+struct SettingsPages: PageGroup {
+    static let path = "/console/settings"
+
+    private let store: ConfigurationStore
+    private let follower: ConfigurationFollower
+    private let inspector: any ClusterInspector
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        store = platform.configuration
+        follower = platform.configurationFollower
+        inspector = services.inspector
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute(Self.path, for: .admins, show: list),
+            PageRoute(Self.path + "/{name}", for: .admins, show: show, send: change),
+        ]
+    }
+
+    // MARK: All settings
+
+    private struct Row: Sendable {
+        let name: String
+        let value: String
+        let summary: String
+        let isStored: Bool
+        let isLocal: Bool
+
+        init(_ status: SettingStatus) {
+            name = status.setting.name
+            value = status.value.displayed
+            summary = status.setting.summary
+            isStored = status.source == .cluster
+            isLocal = status.source == .node
+        }
+    }
+
+    private struct NodeRow: Sendable {
+        let id: UInt64
+        let applied: Int
+        let isCurrent: Bool
+        let isDown: Bool
+    }
+
+    private struct StartupRow: Sendable {
+        let names: String
+        let reason: String
+    }
+
+    private struct ListView: Sendable {
+        let version: Int
+        let hasHistory: Bool
+        let wasRestored: Bool
+        let nodes: [NodeRow]
+        let rows: [Row]
+        let startup: [StartupRow]
+    }
+
+    @Sendable private func list(_ call: PageCall) async throws -> PageReply {
+        let (version, settings) = try await store.all()
+        let report = await inspector.report()
+        let view = ListView(
+            version: version,
+            hasHistory: store.hasHistory,
+            wasRestored: call.query["restored"] != nil,
+            nodes: report.nodes.map { node in
+                let applied = follower.version(of: node.id, askedAt: report.answeredBy)
+                return NodeRow(
+                    id: node.id,
+                    applied: applied,
+                    isCurrent: applied >= version,
+                    isDown: node.state == .down
+                )
+            },
+            rows: settings.map(Row.init),
+            startup: StartupSettings.groups.map {
+                StartupRow(names: $0.names.joined(separator: ", "), reason: $0.reason)
+            }
+        )
+        return .page("console-settings", view, title: "Settings")
+    }
+
+    // MARK: One setting
+
+    private struct Choice: Sendable {
+        let word: String
+        let isChosen: Bool
+    }
+
+    private struct EditView: Sendable {
+        let setting: Row
+        let rule: String
+        let fallback: String
+        let builtIn: String
+        let choices: [Choice]
+        let isNumber: Bool
+        let isStructured: Bool
+        let wasSaved: Bool
+        let changed: String?
+        let reason: String?
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let status = try await store.status(of: call.part("name"))
+        let setting = status.setting
+        var form = call.form
+        form.suggest(status.value.typed, for: "value")
+        // A form that was rejected as outdated now shows the current value, so it may be sent again.
+        if form.notice != nil || form.text("tag") == nil { form.put("\(status.tag.rawValue)", for: "tag") }
+        let words: [String] =
+            switch setting.form {
+            case .boolean: ["true", "false"]
+            case .choice(let words): words
+            case .integer, .text, .structured: []
+            }
+        let view = EditView(
+            setting: Row(status),
+            rule: "The value \(setting.rule).",
+            fallback: (store.settings.localValue(of: setting.name) ?? setting.encodedDefault).displayed,
+            builtIn: setting.encodedDefault.displayed,
+            choices: words.map { Choice(word: $0, isChosen: $0 == form.text("value")) },
+            isNumber: status.value.integer != nil,
+            isStructured: setting.form == .structured,
+            wasSaved: call.request.isRead && call.query["saved"] != nil,
+            changed: status.changedAt?.consoleText,
+            reason: status.comment
+        )
+        return .page("console-setting", view, title: setting.name, form: form)
+    }
+
+    @Sendable private func change(_ call: PageCall) async throws -> PageReply {
+        let setting = try store.declaration(of: call.part("name"))
+        let isRemoval = call.form.text("step") == "remove"
+        let (value, comment) = try call.read { form in
+            (isRemoval ? nil : Self.value(of: setting, in: &form), form.optional("comment", "Reason", .text(1...200)))
+        }
+        guard let tag = call.form.text("tag").flatMap({ UInt64($0) }) else { throw Problem.preconditionFailed(nil) }
+        let author = ConfigurationAuthor(call.optionalUser, comment: comment)
+        do {
+            _ = try await store.set(setting.name, to: value, ifTag: Timestamp(tag), by: author)
+        } catch let error as DomainError where error == .stale {
+            // After a double click, the change that got in between is this one.
+            let current = try await store.status(of: setting.name)
+            guard (current.source == .cluster ? current.value : nil) == value else {
+                let notice = "Someone else has changed this to \(current.value.displayed). Save again to overwrite it."
+                throw FormRejection(form: call.form.withNotice(notice), status: 412)
+            }
+        }
+        return .redirect("\(Self.path)/\(setting.name)?saved")
+    }
+
+    private static func value(of setting: any AnySetting, in form: inout Form) -> SettingValue? {
+        let value = SettingValue(typed: form.text("value") ?? "", as: setting.form).flatMap(setting.normalized)
+        if value == nil { form.refuse("value", "Value", "The value \(setting.rule).") }
+        return value
+    }
+}
+
+extension SettingValue {
+    /// Like ``typed``, but never empty.
+    var displayed: String { typed.isEmpty ? "(empty)" : typed }
+}

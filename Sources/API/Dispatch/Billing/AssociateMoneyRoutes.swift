@@ -1,0 +1,91 @@
+internal import APIGiving
+internal import APIKit
+internal import APIPlatform
+internal import DomainDispatch
+internal import HTTPTypes
+internal import KVStore
+
+/// Payouts of associates' earnings, and repayments of their debts.
+struct AssociateMoneyRoutes: RouteGroup {
+    static let title = "Associates' money"
+    static let about = """
+        An order that is paid by wallet or card adds its earnings to the associate's balance. After a cash order the \
+        associate owes its commission and tax, so a balance can be negative.
+        """
+    static let problems: [ProblemKind] = []
+
+    private let money: AssociateMoney
+    private let payouts: Payouts
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        money = platform.associateMoney
+        payouts = platform.payouts
+    }
+
+    var routes: [Route] { [requestPayout, listPayouts, repay] }
+
+    private var requestPayout: Route {
+        Route(
+            .requestEarnings,
+            "Requests a payout of the caller's earnings, and holds the amount.",
+            details: "It is read, cancelled, approved and paid under `/v1/payouts`, like the payout of an event.",
+            for: .users(foreign: 404),
+            key: .required,
+            body: PayoutBody.read,
+            reply: .recorded(PayoutRoutes.payout),
+            problems: [.notFound, .insufficientFunds, .upgradeNotFinished]
+        ) { call in
+            let (body, isTestMode) = (call.body, await payouts.isTestMode)
+            return try await money.requestPayout(
+                body.money,
+                bankAccount: body.bankAccount,
+                by: call.actor(),
+                once: call.requiredKey
+            ) {
+                PayoutRoutes.answer($0, isTestMode: isTestMode)
+            }
+        }
+    }
+
+    private var listPayouts: Route {
+        Route(
+            .get(Endpoint.requestEarnings.path),
+            "Lists the payouts of the caller's earnings, newest first.",
+            for: .users,
+            reply: .page(PayoutRoutes.payout)
+        ) { call in
+            try await payouts.reviews(of: money.payouts(of: call.actor(), call.page), withWarnings: false)
+        }
+    }
+
+    private var repay: Route {
+        Route(
+            .repayAssociateDebt,
+            "Repays the caller's debt as an associate from their wallet.",
+            for: .users(foreign: 404),
+            key: .required,
+            body: Self.readMoney,
+            reply: .recorded(BillSchemas.repayment),
+            problems: [.notFound, .insufficientFunds, DebtRoutes.noDebt]
+        ) { call in
+            try await money.repay(call.body, by: call.actor(), once: call.requiredKey, answer: BillSchemas.repaid)
+        }
+    }
+
+    @Sendable private static func readMoney(_ body: inout Body) -> Money {
+        Money(body.required("amount", .amount, "Minor units."), body.required("currency", .currency))
+    }
+
+    private struct PayoutBody: Sendable {
+        let money: Money
+        let bankAccount: String
+
+        @Sendable static func read(_ body: inout Body) -> Self {
+            Self(
+                money: readMoney(&body),
+                bankAccount: body.required("bankAccount", .text(1...100), "The destination account.")
+            )
+        }
+    }
+}

@@ -1,0 +1,162 @@
+internal import APIGiving
+package import APIKit
+package import APIPlatform
+internal import DomainDispatch
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+internal import NIOCore
+internal import PDF
+
+/// Invoices and credit notes as JSON, as a page to print and as PDF.
+package struct InvoiceRoutes: RouteGroup {
+    package static let title = "Invoices"
+    package static let about = """
+        A paid order has an invoice, and each of its refunds a credit note. They share one sequence of numbers for each \
+        organization and year, and never change. Documents are in the caller's notification language.
+        """
+    package static let problems: [ProblemKind] = []
+
+    private static let year = QueryParameter<IntegerRule>(
+        "year",
+        .integer(1970...9_999),
+        "In UTC. By default, all years."
+    )
+
+    private let invoices: Invoices
+    private let platform: Platform
+    private let printer: PDFRoutes
+
+    package init?(_ services: APIServices) {
+        guard let platform = services.platform, let printer = PDFRoutes(services) else { return nil }
+        invoices = platform.invoices
+        self.platform = platform
+        self.printer = printer
+    }
+
+    package var routes: [Route] {
+        [
+            Route(
+                .invoice,
+                "Returns an invoice or a credit note. For the order's parties and managers.",
+                details: "`Accept: text/html` returns a page to print, and `Accept: application/pdf` a PDF file.",
+                for: .users(foreign: 404),
+                query: [PDFRoutes.size],
+                reply: Self.negotiated,
+                problems: [PDFRoutes.noFonts]
+            ) { call in
+                let view = try await invoices.invoice(call.id("invoice"), for: call.actor())
+                switch InvoiceFormat(accept: call.request.headers[.accept]) {
+                case .json: return .json(view)
+                case .pdf: return .pdf(try await pdf(view.invoice, call))
+                case .html:
+                    let document = try await document(view.invoice, for: call.user())
+                    return .html(
+                        InvoicePage(document: document, isTestMode: await platform.payments.ledger.isTestMode).html
+                    )
+                }
+            },
+            Route(
+                .invoicePDF,
+                "Returns an invoice or a credit note as a PDF file. For the order's parties and managers.",
+                for: .users(foreign: 404),
+                query: [PDFRoutes.size],
+                reply: .paper,
+                problems: [PDFRoutes.noFonts]
+            ) { call in
+                try await pdf(invoices.invoice(call.id("invoice"), for: call.actor()).invoice, call)
+            },
+            Route(
+                .get("/v1/organizations/{id}/invoices"),
+                "Lists an organization's invoices and credit notes, highest number first. For managers.",
+                for: .users(foreign: 404),
+                query: [Self.year],
+                reply: .page(BillSchemas.invoice)
+            ) { call in
+                let year = try call.parameter(Self.year).map { Int($0) }
+                return try await invoices.list(of: call.id("id"), year: year, for: call.actor(), call.page)
+            },
+        ]
+    }
+
+    private func pdf(_ invoice: Invoice, _ call: Call<Void>) async throws -> PDFFile {
+        let size = try call.parameter(PDFRoutes.size) ?? PaperSize(defaultFor: invoice.bill.currency)
+        let document = try await document(invoice, for: call.user()).document(size)
+        return try await printer.print(document, as: "\(invoice.kindName)-\(invoice.number)", call.context)
+    }
+
+    private func document(_ invoice: Invoice, for reader: UserID) async throws -> InvoiceDocument {
+        let bill = invoice.bill
+        var amounts = InvoiceDocument.Amounts(total: Amount(bill.money))
+        (amounts.baseFee, amounts.time, amounts.surcharge) = (bill.baseFee, bill.time, bill.surcharge)
+        (amounts.discount, amounts.tax, amounts.tip) = (bill.discount, bill.tax, bill.tip)
+        let language = try await platform.notifications.inbox.language(of: reader)
+        let letterhead = try await platform.letterheads.printable(invoice.letterhead ?? Letterhead(nil))
+        var document = InvoiceDocument(amounts, on: letterhead, in: DocumentLanguage(language))
+        document.timeZone = invoice.letterhead?.timeZone
+        (document.number, document.corrects) = (invoice.number.description, invoice.correction?.number.description)
+        (document.seller, document.buyer) = (invoice.sellerName, invoice.buyerName)
+        (document.order, document.service) = (invoice.order.description, invoice.serviceName)
+        (document.issuedAt, document.servedAt) = (
+            Int64(invoice.issuedAt.milliseconds), Int64(invoice.servedAt.milliseconds)
+        )
+        (document.minutes, document.taxBasisPoints) = (invoice.minutes, invoice.taxBasisPoints)
+        document.source =
+            switch invoice.paidBy {
+            case .wallet: .wallet
+            case .card: .card
+            case .cash: .cash
+            case .nothing: nil
+            }
+        return document
+    }
+
+    // MARK: Content negotiation
+
+    private enum Content: Sendable {
+        case json(InvoiceView)
+        case html(String)
+        case pdf(PDFFile)
+    }
+
+    private static var negotiated: Reply<Content> {
+        let (json, pdf) = (Reply<InvoiceView>.value(BillSchemas.invoice), Reply<PDFFile>.paper)
+        let page = ResponseDescription(
+            status: 200,
+            about: "A page to print.",
+            schema: .string(),
+            mediaType: "text/html"
+        )
+        return Reply(json.responses + [page] + pdf.responses) { content, context in
+            var response: Response
+            switch content {
+            case .json(let view): response = try json.response(view, context)
+            case .pdf(let file): response = try pdf.response(file, context)
+            case .html(let text):
+                let body = try ResponseBody.counted(ByteBuffer(string: text), against: context.budget)
+                response = Response(status: .ok, headers: InvoicePage.headers, body: body)
+            }
+            response.headers[.vary] = "Accept"
+            return response
+        }
+    }
+}
+
+/// The media types of an invoice.
+enum InvoiceFormat: String {
+    case json = "application/json"
+    case html = "text/html"
+    case pdf = "application/pdf"
+
+    /// Chooses the named type with the highest weight (RFC 9110, section 12.5.1), the first of equals, or else JSON.
+    init(accept: String?) {
+        var best: (format: InvoiceFormat, weight: Double) = (.json, 0)
+        for range in (accept ?? "").lowercased().filter({ !$0.isWhitespace }).split(separator: ",") {
+            let parts = range.split(separator: ";")
+            guard let format = parts.first.flatMap({ InvoiceFormat(rawValue: String($0)) }) else { continue }
+            let weight = parts.first { $0.hasPrefix("q=") }.flatMap { Double($0.dropFirst(2)) } ?? 1
+            if weight > best.weight { best = (format, weight) }
+        }
+        self = best.format
+    }
+}

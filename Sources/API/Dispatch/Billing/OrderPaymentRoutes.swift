@@ -1,0 +1,189 @@
+internal import APIGiving
+internal import APIKit
+internal import APIPlatform
+internal import DomainDispatch
+internal import HTTPTypes
+internal import KVStore
+
+/// Paying and refunding orders.
+struct OrderPaymentRoutes: RouteGroup {
+    static let title = "Order payments"
+    static let about = """
+        The requester pays an order after the work, from their wallet, by card or in cash. The commit that closes the \
+        order also books it and issues its invoice. An order whose total is 0 closes at once.
+        """
+    static let problems = [BillingRoutes.cashDisputed, BillingRoutes.requesterErased, BillingRoutes.billChanged]
+
+    private static let refusals: [ProblemKind] = [
+        ProblemKind.alreadyPaid, ProblemKind.paymentInProgress, .illegalTransition, BillingRoutes.cashDisputed,
+        .balanceLimit,
+    ]
+    private static let paymentRefusals: [ProblemKind] = [
+        .insufficientFunds, .paymentDeclined, .tooManyUnsettled, BillingRoutes.billChanged,
+    ]
+
+    private let payments: OrderPayments
+    private let refunds: OrderRefunds
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        payments = platform.orderPayments
+        refunds = platform.orderRefunds
+    }
+
+    var routes: [Route] { [pay, confirmCash, refund, listRefunds] }
+
+    private var pay: Route {
+        Route(
+            .payOrder,
+            "Pays an order. For its requester.",
+            details: """
+                Returns 202 while the gateway has not decided, and for cash, which the associate confirms. Announced \
+                cash excludes other payments for the service's `paymentSeconds`, or until the associate denies it.
+                """,
+            for: .users(foreign: 404),
+            key: .required,
+            body: PaymentBody.read,
+            reply: .recorded(OrderSchemas.order, statuses: [200, 202]),
+            problems: Self.refusals + Self.paymentRefusals + ProblemKind.cardProblems
+        ) { call in
+            try await payments.pay(
+                call.id("order"),
+                with: call.body.source,
+                tip: call.body.tip,
+                by: call.actor(),
+                once: call.requiredKey,
+                answer: BillSchemas.paid
+            )
+        }
+    }
+
+    private var confirmCash: Route {
+        Route(
+            .confirmCash,
+            "Records whether an order was paid in cash. For its associate and managers.",
+            details: """
+                `false` makes `payment.status` `disputed`. A manager then decides: `true` closes the order, and `false` \
+                leaves it to be paid anew. Commission and tax are taken from the balance of the one who sends `true`.
+                """,
+            for: .users(foreign: 404),
+            key: .required,
+            body: CashBody.read,
+            reply: .recorded(OrderSchemas.order, statuses: [200]),
+            problems: Self.refusals
+        ) { call in
+            try await payments.confirmCash(
+                call.id("order"),
+                received: call.body.received,
+                tip: call.body.tip,
+                by: call.actor(),
+                once: call.requiredKey,
+                answer: OrderSchemas.changed
+            )
+        }
+    }
+
+    private var refund: Route {
+        Route(
+            .refundOrder,
+            "Refunds an order in full or in part, and issues a credit note. For managers.",
+            details: "Every part of the bill is reversed in proportion. Cash must be returned by hand.",
+            for: .users(foreign: 404),
+            key: .required,
+            isBodyOptional: true,
+            body: RefundBody.read,
+            reply: .recorded(BillSchemas.refund, statuses: [201, 202]),
+            problems: [
+                .refundTooLarge, .notPaid, .insufficientFunds, RefundRoutes.disputed, BillingRoutes.requesterErased,
+            ]
+        ) { call in
+            try await refunds.refund(
+                call.id("order"),
+                amount: call.body.amount,
+                reason: call.body.reason,
+                by: call.actor(),
+                once: call.requiredKey,
+                answer: BillSchemas.refunded
+            )
+        }
+    }
+
+    private var listRefunds: Route {
+        Route(
+            .get("/v1/orders/{order}/refunds"),
+            "Lists an order's refunds with their credit notes, oldest first.",
+            for: .users(foreign: 404),
+            reply: .page(BillSchemas.refund)
+        ) { call in
+            try await refunds.list(of: call.id("order"), for: call.actor(), call.page)
+        }
+    }
+
+    // MARK: Bodies
+
+    private struct PaymentBody: Sendable {
+        let source: OrderPaymentSource
+        let tip: Int64
+
+        @Sendable static func read(_ body: inout Body) -> Self {
+            Self(
+                source: body.required("source", OrderSourceRule(), "How the requester pays."),
+                tip: body.optional("tip", BillSchemas.tip, or: 0, "All of it goes to the associate.")
+            )
+        }
+    }
+
+    private struct CashBody: Sendable {
+        let received: Bool
+        let tip: Int64?
+
+        @Sendable static func read(_ body: inout Body) -> Self {
+            Self(
+                received: body.required("received", .flag),
+                tip: body.optional("tip", BillSchemas.tip, "Defaults to the tip that the requester has announced.")
+            )
+        }
+    }
+
+    private struct RefundBody: Sendable {
+        let amount: Int64?
+        let reason: String?
+
+        @Sendable static func read(_ body: inout Body) -> Self {
+            Self(
+                amount: body.optional("amount", .amount, "Minor units. Defaults to the entire remainder."),
+                reason: body.optional("reason", .text(1...500, lines: true))
+            )
+        }
+    }
+}
+
+/// The source of a donation, or `{"type": "cash"}`.
+private struct OrderSourceRule: Rule {
+    private static let types = ["wallet", "card", "checkout", "cash"]
+
+    var schema: Schema { GiftSourceRule.schema(types: Self.types) }
+    var example: JSONInput { GiftSourceRule().example }
+
+    func read(_ input: JSONInput, _ errors: inout ValidationErrors) -> OrderPaymentSource? {
+        if case .object(let members) = input,
+            case .string(let type)? = members.first(where: { $0.name == "type" })?.value
+        {
+            if type == "cash" {
+                return Body.read(input, &errors) { body in
+                    _ = body.required("type", .bytes(1...32, example: "cash"))
+                    return .cash
+                }
+            }
+            if !Self.types.contains(type), (1...32).contains(type.utf8.count) {
+                errors.add("must be wallet, card, checkout or cash", code: "unsupported-source", at: "/type")
+                return nil
+            }
+        }
+        switch GiftSourceRule().read(input, &errors) {
+        case .card(let card): return .card(card)
+        case .wallet: return .wallet
+        case nil: return nil
+        }
+    }
+}

@@ -1,0 +1,58 @@
+internal import APIKit
+internal import APIPlatform
+internal import DomainDispatch
+internal import HTTPTypes
+
+/// Hiding services, and finding the bills that an admin may waive.
+struct DispatchAdminRoutes: RouteGroup {
+    static let title = "Dispatch moderation"
+    static let about =
+        "Admins can hide any service and waive any unpaid order. They never see an order's place or notes."
+    static let problems: [ProblemKind] = []
+
+    private let services: DispatchServices
+    private let orders: Orders
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        self.services = platform.dispatchServices
+        orders = platform.orders
+    }
+
+    var routes: [Route] {
+        [
+            Route(
+                .get("/v1/dispatch/services"),
+                "Lists the services of all organizations, also the hidden ones.",
+                details: "A page may be short or empty and still have a `nextCursor`.",
+                for: .admins,
+                reply: .page(DispatchServiceSchemas.service)
+            ) { call in
+                try await services.all(for: call.actor(), call.page)
+            },
+            visibility("hide", "Hides a service, ends its ongoing orders, and notifies its owners."),
+            visibility("show", "Makes a hidden service public again."),
+            Route(
+                .get("/v1/users/{id}/unpaid-orders"),
+                "Lists the orders that a user has yet to pay, newest first.",
+                for: .admins,
+                reply: .page(OrderSchemas.order)
+            ) { call in
+                try await orders.unpaid(of: call.id("id"), for: call.actor(), call.page)
+            },
+        ]
+    }
+
+    private func visibility(_ step: String, _ summary: String) -> Route {
+        Route(
+            .post("/v1/services/{service}/\(step)"),
+            summary,
+            details: "Idempotent.",
+            for: .admins,
+            reply: .value(DispatchServiceSchemas.service),
+            problems: [.upgradeNotFinished]
+        ) { call in
+            try await services.setHidden(step == "hide", call.id("service"), by: call.actor())
+        }
+    }
+}

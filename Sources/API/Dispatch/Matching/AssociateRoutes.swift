@@ -1,0 +1,146 @@
+internal import APIKit
+internal import APIPlatform
+internal import DomainDispatch
+internal import HTTPTypes
+internal import KVStore
+
+/// Engagements, shifts and offers.
+struct AssociateRoutes: RouteGroup {
+    static let title = "Associates"
+    static let about = """
+        An associate is a helper whom an organization has engaged. While they are online and their position is known, \
+        they get offers, one at a time over all organizations. Skills and zones are compared without case and accents.
+        """
+    static let problems: [ProblemKind] = []
+
+    private static let list = "/v1/organizations/{id}/associates"
+
+    let associates: Associates
+    let authentication: Authentication
+    private let offers: DispatchOffers
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        associates = platform.associates
+        offers = platform.dispatchOffers
+        authentication = services.sessions.authentication
+    }
+
+    var routes: [Route] { engagementRoutes + ownRoutes + offerRoutes }
+
+    private var engagementRoutes: [Route] {
+        [
+            Route(
+                .get(Self.list),
+                "Lists an organization's associates. For managers.",
+                for: .users(foreign: 404),
+                reply: .page(AssociateSchemas.engaged)
+            ) { call in
+                try await associates.list(of: call.id("id"), for: call.user(), call.page)
+            },
+            Route(
+                .put(Self.list + "/{user}"),
+                "Engages a user, or replaces their skills and zones. For managers.",
+                details: "A new associate is offline until they begin a shift.",
+                for: .users(foreign: 404),
+                bodyBytesLimit: 128 << 10,
+                body: AssociateSchemas.Terms.read,
+                reply: .value(AssociateSchemas.engaged),
+                problems: [.unknownUser, .engagementRefused, .organizationHidden, .upgradeNotFinished]
+            ) { call in
+                try await associates.engage(
+                    call.id("user"),
+                    in: call.id("id"),
+                    skills: call.body.skills,
+                    zones: call.body.zones,
+                    by: call.user()
+                )
+            },
+            Route(
+                .delete(Self.list + "/{user}"),
+                "Ends an engagement. For managers, and for the associate.",
+                details: "Idempotent. An offer is withdrawn, an order searches again, and started work is stopped.",
+                for: .users(foreign: 404),
+                reply: .nothing
+            ) { call in
+                try await associates.dismiss(call.id("user"), from: call.id("id"), by: call.user())
+            },
+        ]
+    }
+
+    private var ownRoutes: [Route] {
+        [
+            Route(
+                .get("/v1/associates/me"),
+                "Returns the caller's shift, offer, order and balances.",
+                details: "404 if no organization has ever engaged the caller.",
+                for: .users,
+                reply: .value(AssociateSchemas.status),
+                problems: [.notFound]
+            ) { call in
+                try await associates.status(of: call.user())
+            },
+            feedRoute,
+            Route(
+                .delete("/v1/associates/me/refusals/{organization}"),
+                "Lets an organization that the caller has left engage them again.",
+                details: "Idempotent.",
+                for: .users(foreign: 204),
+                reply: .nothing
+            ) { call in
+                try await associates.allow(call.id("organization"), by: call.user())
+            },
+            Route(
+                .put("/v1/associates/me/shift"),
+                "Begins or ends the caller's shift.",
+                details: """
+                    Going offline declines an open offer, and an order goes on. Three expired offers in a row end \
+                    the shift too.
+                    """,
+                for: .users,
+                body: AssociateSchemas.shift,
+                reply: .value(AssociateSchemas.status),
+                problems: [.notFound]
+            ) { call in
+                try await associates.setShift(online: call.body, of: call.user())
+            },
+        ]
+    }
+
+    private var offerRoutes: [Route] {
+        [
+            Route(
+                .acceptOffer,
+                "Accepts an offer, and returns its order.",
+                details: "Repeating it returns the same order. 409 once the offer has expired, or has ended otherwise.",
+                for: .users(foreign: 404),
+                key: .optional,
+                reply: .recorded(OrderSchemas.order, statuses: [200]),
+                problems: [.illegalTransition]
+            ) { call in
+                try await offers.accept(
+                    call.id("offer"),
+                    by: call.user(),
+                    once: call.key,
+                    answer: AssociateSchemas.accepted
+                )
+            },
+            Route(
+                .declineOffer,
+                "Declines an offer.",
+                details: "The next associate is asked at once.",
+                for: .users(foreign: 404),
+                key: .optional,
+                reply: .recorded(AssociateSchemas.offer, statuses: [200]),
+                problems: [.illegalTransition]
+            ) { call in
+                try await offers.decline(
+                    call.id("offer"),
+                    by: call.user(),
+                    once: call.key,
+                    answer: AssociateSchemas.declined
+                )
+            },
+        ]
+    }
+}

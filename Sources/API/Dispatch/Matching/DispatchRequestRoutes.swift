@@ -1,0 +1,123 @@
+internal import APIKit
+package import APIPlatform
+internal import DomainDispatch
+internal import HTTPTypes
+
+/// `/v1/dispatch/requests`.
+struct DispatchRequestRoutes: RouteGroup {
+    static let title = "Dispatch requests"
+    static let about = """
+        A request is offered to one free associate after another, nearest first, until one accepts or `searchUntil` \
+        has passed. Its requester and the managers of the service's organization may read and cancel it.
+        """
+    static let problems: [ProblemKind] = []
+
+    private static let organization = QueryParameter(
+        "organizationId",
+        .id(OrganizationID.self),
+        "Only the requests to this organization. For its managers."
+    )
+
+    private let requests: DispatchRequests
+    private let creation: DispatchRequestCreation
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        requests = platform.dispatchRequests
+        creation = DispatchRequestCreation(services, platform)
+    }
+
+    var routes: [Route] {
+        [
+            Route(
+                .createDispatchRequest,
+                "Requests an associate.",
+                details: "The response shows the request before its first offer.",
+                for: .users,
+                key: .required,
+                body: DispatchRequestSchemas.Draft.read,
+                reply: .recorded(DispatchRequestSchemas.request),
+                problems: [
+                    .outsideZones, .unknownService, .unknownPromoCode, ProblemKind.promoExhausted, .unpaidOrder,
+                    .tooManyOpenRequests, .termsChanged, .upgradeNotFinished,
+                ]
+            ) { call in
+                try await creation.create(call.body, by: call.user(), once: call.requiredKey)
+            },
+            Route(
+                .get("/v1/dispatch/requests"),
+                "Lists the caller's requests and those to the organizations that they manage, newest first.",
+                for: .users,
+                query: [Self.organization],
+                reply: .page(DispatchRequestSchemas.request),
+                problems: [.notFound]
+            ) { call in
+                let scope = try call.parameter(Self.organization).map(DispatchRequests.Scope.organization)
+                return try await requests.list(scope ?? .readable, for: call.user(), call.page)
+            },
+            Route(
+                .get("/v1/dispatch/requests/{request}"),
+                "Returns a request.",
+                for: .users(foreign: 404),
+                reply: .value(DispatchRequestSchemas.request)
+            ) { call in
+                try await requests.request(call.id("request"), for: call.user())
+            },
+            Route(
+                .cancelDispatchRequest,
+                "Cancels a request, with its offer or order.",
+                details:
+                    "The requester can until the work starts, and may owe `cancelFee`. Managers can until it ends.",
+                for: .users(foreign: 404),
+                key: .optional,
+                reply: .recorded(DispatchRequestSchemas.request, statuses: [200]),
+                problems: [.illegalTransition]
+            ) { call in
+                try await requests.cancel(
+                    call.id("request"),
+                    by: call.user(),
+                    once: call.key,
+                    answer: DispatchRequestSchemas.cancelled
+                )
+            },
+        ]
+    }
+}
+
+/// Makes requests for routes and pages. Wrong promo codes count against the quota of ``PromoCodeLimit``.
+package struct DispatchRequestCreation: Sendable {
+    private let requests: DispatchRequests
+    private let wrongCodes: RateLimiter
+
+    package init(_ services: APIServices, _ platform: Platform) {
+        requests = platform.dispatchRequests
+        wrongCodes = services.wrongPromoCodes
+    }
+
+    /// - Throws: `rate-limited`, or the errors of `DispatchRequests.create`.
+    package func create(
+        _ draft: DispatchRequestSchemas.Draft,
+        by user: UserID,
+        once key: RequestKey
+    ) async throws -> IdempotentResult {
+        if draft.details.promoCode != nil { try Self.require(wrongCodes.peek(user.description)) }
+        do {
+            let answer = DispatchRequestSchemas.created
+            return try await requests.create(
+                draft.details,
+                service: draft.service,
+                seen: draft.seen,
+                by: user,
+                once: key,
+                answer: answer
+            )
+        } catch let error as DomainError where error.matches(.unknownPromoCode) {
+            try Self.require(wrongCodes.take(user.description))
+            throw error
+        }
+    }
+
+    @inline(never) private static func require(_ allowance: RateLimiter.Allowance) throws {
+        guard allowance.isGranted else { throw Problem.rateLimited(allowance) }
+    }
+}

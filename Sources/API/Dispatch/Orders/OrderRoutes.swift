@@ -1,0 +1,198 @@
+package import APIKit
+internal import APIPlatform
+internal import APIPositions
+package import DomainDispatch
+internal import DomainPositions
+internal import HTTPTypes
+internal import KVStore
+
+/// `/v1/orders`, without payments and feedback.
+struct OrderRoutes: RouteGroup {
+    static let title = "Orders"
+    static let about = """
+        An order begins when an associate accepts an offer. Its requester, its associate and the organization's managers \
+        can read it. Repeating the last step changes nothing. Any other step that the status does not allow is \
+        `illegal-transition`, with the caller's legal steps in `possible`.
+        """
+    static let problems: [ProblemKind] = []
+
+    private static let list = QueryParameter(
+        "list",
+        .choice(OrderList.self),
+        "An order is `ongoing` until it has an outcome, and only `archived` 90 days later. By default, all others."
+    )
+
+    let orders: Orders
+    let positions: Positions
+    let authentication: Authentication
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        orders = platform.orders
+        positions = platform.positions
+        authentication = services.sessions.authentication
+    }
+
+    var routes: [Route] { readRoutes + stepRoutes + [feedRoute] }
+
+    private var readRoutes: [Route] {
+        [
+            Route(
+                .get("/v1/orders"),
+                "Lists the orders that the caller has requested or accepted, newest first.",
+                for: .users,
+                query: [Self.list],
+                reply: .page(OrderSchemas.order)
+            ) { call in
+                try await orders.list(call.parameter(Self.list), of: call.actor(), call.page)
+            },
+            Route(
+                .get("/v1/organizations/{id}/orders"),
+                "Lists an organization's orders, newest first.",
+                details: "For managers.",
+                for: .users(foreign: 404),
+                query: [Self.list],
+                reply: .page(OrderSchemas.order)
+            ) { call in
+                try await orders.list(call.parameter(Self.list), in: call.id("id"), for: call.actor(), call.page)
+            },
+            Route(
+                .get("/v1/orders/{order}"),
+                "Returns an order.",
+                for: .users(foreign: 404),
+                reply: .value(OrderSchemas.order)
+            ) { call in
+                try await orders.order(call.id("order"), for: call.actor())
+            },
+            Route(
+                .get("/v1/orders/{order}/history"),
+                "Lists every change of an order, oldest first.",
+                for: .users(foreign: 404),
+                reply: .page(OrderSchemas.historyEntry)
+            ) { call in
+                try await orders.history(of: call.id("order"), for: call.actor(), call.page)
+            },
+        ]
+    }
+
+    private var stepRoutes: [Route] {
+        let tries = "After five wrong codes, one try a minute is allowed."
+        return [
+            route(
+                .arrive,
+                "Reports that the associate is at the place.",
+                "Needs a current position within \(OrderLimits.arrivalMeters) m of it, or the code. " + tries,
+                problems: [.tooFar, .wrongOrderCode, .rateLimited]
+            ) { .arrive(code: $0.optional("code", OrderSchemas.code, "The four digits that the requester sees.")) },
+            route(.start, "Starts the work.", "For the associate. " + tries, problems: [.wrongOrderCode, .rateLimited])
+            {
+                .start(code: $0.required("code", OrderSchemas.code, "The four digits that the requester sees."))
+            },
+            route(.stop, "Ends the work and bills it.", "For either party, and for managers."),
+            route(
+                .cancel,
+                "Gives an order back before the work starts.",
+                "For the associate. The request searches again. Requesters and managers cancel the request instead."
+            ),
+            route(
+                .noShow,
+                "Reports that nobody came, and bills the cancellation fee.",
+                "For an associate who is at the place, `noShowSeconds` after both the arrival and `startsAt`.",
+                problems: [.tooEarly, .tooFar]
+            ),
+            route(.waive, "Closes an unpaid order without payment or invoice.", "For managers and admins.") {
+                .waive(reason: $0.required("reason", OrderSchemas.reason))
+            },
+            route(
+                .reassign,
+                "Takes an order from its associate, without a bill. Its request searches again.",
+                "For managers, until the work has ended.",
+                problems: [.associateUnavailable, .upgradeNotFinished]
+            ) { .reassign(to: $0.alternative("associateId", .id(UserID.self), "Gets the first offer.")) },
+            route(
+                .correct,
+                "Lowers the bill of an unpaid order.",
+                "For managers. Discount, tax and commission follow. A total of 0 closes the order.",
+                problems: [.upgradeNotFinished]
+            ) { body in
+                let correction = BillCorrection(
+                    minutes: body.optional("minutes", MatchingRules.minutes, "The minutes to bill."),
+                    price: body.optional("price", OrderSchemas.price, "Before discount and tax."),
+                    reason: body.required("reason", OrderSchemas.reason)
+                )
+                return .correct(correction)
+            },
+        ]
+    }
+
+    private func route(_ step: OrderStep, _ summary: String, _ details: String, problems: [ProblemKind] = []) -> Route {
+        Route(
+            .orderStep(step.kind),
+            summary,
+            details: details,
+            for: .users(foreign: 404),
+            key: .optional,
+            reply: .recorded(OrderSchemas.order, statuses: [200]),
+            problems: [.illegalTransition] + problems
+        ) { call in
+            try await take(step, call)
+        }
+    }
+
+    private func route(
+        _ kind: OrderStep.Kind,
+        _ summary: String,
+        _ details: String,
+        problems: [ProblemKind] = [],
+        body: @escaping @Sendable (inout Body) -> OrderStep
+    ) -> Route {
+        Route(
+            .orderStep(kind),
+            summary,
+            details: details,
+            for: .users(foreign: 404),
+            key: .optional,
+            isBodyOptional: kind == .arrive || kind == .reassign,
+            body: body,
+            reply: .recorded(OrderSchemas.order, statuses: [200]),
+            problems: [.illegalTransition] + problems
+        ) { call in
+            try await take(call.body, call)
+        }
+    }
+
+    private func take(_ step: OrderStep, _ call: Call<some Sendable>) async throws -> IdempotentResult {
+        try await orders.take(
+            step,
+            on: call.id("order"),
+            by: call.actor(),
+            once: call.key,
+            answer: OrderSchemas.changed
+        )
+    }
+}
+
+extension Endpoint {
+    package static func orderStep(_ kind: OrderStep.Kind) -> Endpoint { .post("/v1/orders/{order}/\(kind.rawValue)") }
+}
+
+extension ProblemKind {
+    /// It shares its code, and so its title, with the problem of a second factor.
+    package static let wrongOrderCode = ProblemKind(wrongCode.code, 422, wrongCode.title)
+    package static let tooFar = ProblemKind("too-far", 409, "The associate is not at the place.")
+    package static let associateUnavailable = ProblemKind(
+        "associate-unavailable",
+        409,
+        "The associate cannot be asked now."
+    )
+    package static let tooEarly = ProblemKind("too-early", 409, "It is too early to report a no-show.")
+    package static let orderOver = ProblemKind("order-over", 410, "The order has ended.")
+}
+
+extension TooManyOrderCodes: ProblemConvertible {
+    package var problem: Problem {
+        var problem = Problem.rateLimited(retryAfterSeconds: retryAfterSeconds)
+        problem.detail = "After five wrong codes, one try a minute is allowed. Try again in \(retryAfterSeconds) s."
+        return problem
+    }
+}

@@ -1,0 +1,259 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import DomainDispatch
+internal import DomainPositions
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// Finds the services at a place, and asks for one.
+struct AskPages: PageGroup {
+    private static let path = "/helpers"
+    private static let durations = [15, 30, 45, 60, 90, 120, 180, 240, 360, 480]
+    private static let usualMinutes = 60
+
+    private let platform: Platform
+    private let creation: DispatchRequestCreation
+
+    private var database: Database { platform.services.database }
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+        creation = DispatchRequestCreation(services.api, platform)
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute(Self.path, keeping: ["place", "minutes"], show: showServices),
+            PageRoute(
+                Self.path + "/services/{service}",
+                for: .users,
+                keeping: [
+                    "place", "minutes", "address", "note", "recipient", "skills", "promoCode", "eventId", "when",
+                    "startsAt",
+                ],
+                show: showForm,
+                send: ask
+            ),
+        ]
+    }
+
+    /// Returns the URL of the services at a place, or of one service's form.
+    static func url(_ service: DispatchServiceID? = nil, at place: GeoPoint, minutes: Int?) -> String {
+        path + (service.map { "/services/\($0)" } ?? "") + "?place="
+            + URLText.encoded(place.description.replacing(" ", with: ""))
+            + (minutes.map { "&minutes=\($0)" } ?? "")
+    }
+
+    private static func minutes(_ form: inout Form) -> Int {
+        form.decimal("minutes", "Duration", BillPrices.minutes, digits: 0, unit: "min") ?? usualMinutes
+    }
+
+    // MARK: Services
+
+    private struct Services: Sendable {
+        struct Row: Sendable {
+            let href: String
+            let name: String
+            let provider: String?
+            let price: String
+            let availability: String
+            let tone: String
+            let estimate: String
+        }
+
+        let place: LabelledField
+        let durations: [KeyedOption]
+        var found: String?
+        var services: [Row] = []
+        var more: String?
+    }
+
+    @Sendable private func showServices(_ call: PageCall) async throws -> PageReply {
+        var form = call.form
+        let place = call.query["place"] == nil ? nil : form.place("place", tr("Where"))
+        let minutes = Self.minutes(&form)
+        var view = Services(
+            place: LabelledField(
+                "place",
+                tr("Where?"),
+                hint: tr("Coordinates such as 47.3769, 8.5417, or a link from a map"),
+                in: form
+            ),
+            durations: Set(Self.durations + [minutes]).sorted().map {
+                KeyedOption("\($0)", DispatchText.duration(minutes: $0), chosen: "\(minutes)")
+            }
+        )
+        if let place, form.faults.isEmpty {
+            let url = Self.url(at: place, minutes: minutes)
+            if let error = call.visitor.sessionError { throw error }
+            guard call.isSignedIn else { return .redirect("/sign-in?next=" + URLText.encoded(url)) }
+            let page = try await platform.dispatchServices.nearby(
+                place,
+                minutes: minutes,
+                for: call.user(),
+                call.page(limit: 20)
+            )
+            let providers = try await database.snapshot().organizations(page.items.map(\.service.organization))
+            for (item, provider) in zip(page.items, providers) {
+                view.services.append(
+                    Services.Row(
+                        href: Self.url(item.service.id, at: place, minutes: minutes),
+                        name: item.service.details.name,
+                        provider: provider?.name,
+                        price: DispatchText.price(item.service.details.terms),
+                        availability: item.arrivalMinutes.map { tr("\(max(1, $0)) min away") } ?? tr("Nobody is free"),
+                        tone: item.free > 0 ? "good" : "",
+                        estimate: MoneyText.exact(item.estimate.money)
+                    )
+                )
+            }
+            view.found = place.description
+            view.more = call.next(page, keeping: url)
+        }
+        let status: HTTPResponse.Status = form.faults.isEmpty ? .ok : .unprocessableContent
+        return .page("helpers", view, title: tr("Ask for a helper"), status: status, form: form)
+    }
+
+    // MARK: Asking
+
+    private struct Ask: Sendable {
+        let name: String
+        let back: String
+        let place: String
+        let minutes: Int
+        let zone: String
+        let address: LabelledField
+        let extras: [LabelledField]
+        let events: [KeyedOption]
+        let areExtrasOpen: Bool
+        let estimate: FactList
+        let cancellation: String?
+        /// The time of the prices that the page shows.
+        let seen: String
+    }
+
+    @Sendable private func showForm(_ call: PageCall) async throws -> PageReply {
+        let service = try await platform.dispatchServices.publicService(call.id("service")).record
+        var form = call.form
+        var unchecked = form
+        let minutes = Self.minutes(&unchecked)
+        guard let place = unchecked.place("place", "Where") else { return .redirect(Self.path) }
+        let back = Self.url(at: place, minutes: minutes)
+        guard let zone = service.zone(around: place) else {
+            let lead = "“\(service.details.name)” is not offered at \(place)."
+            return ResultView(.off, "Not offered at this location", lead, [.init(back, "See the services there")])
+                .page()
+        }
+        form.suggest("now", for: "when")
+        let offered = RequestTerms(service, in: zone, commissionBasisPoints: 0)
+        let estimate = offered.prices.bill(minutes: minutes)
+        let terms = offered.limitingFee(to: estimate).rules
+        let extras = [
+            LabelledField("promoCode", "Promo code", in: form),
+            LabelledField("recipient", "Who needs the help, if not you?", in: form),
+            LabelledField(
+                "skills",
+                "Skills that the helper must have",
+                hint: "Separate them with commas. Fewer helpers may qualify.",
+                in: form
+            ),
+        ]
+        let view = Ask(
+            name: service.details.name,
+            back: back,
+            place: place.description,
+            minutes: minutes,
+            zone: zone.name,
+            address: LabelledField(
+                "address",
+                "Address (optional)",
+                hint: "Street, floor, the name on the bell",
+                in: form
+            ),
+            extras: extras,
+            events: try await events(of: call.actor()).map {
+                KeyedOption("\($0.id)", $0.details.name, chosen: form.text("eventId"))
+            },
+            areExtrasOpen: form.text("eventId") != nil || extras.contains { !$0.value.isEmpty },
+            estimate: FactList(estimate, minutes: minutes, terms, total: "About"),
+            cancellation: DispatchText.cancellation(terms),
+            seen: service.updatedAt.description
+        )
+        return .page("helpers-ask", view, title: service.details.name, form: form)
+    }
+
+    /// Returns the open events that a user organizes, newest first.
+    private func events(of actor: Actor) async throws -> [Event] {
+        let memberships = try await database.snapshot().memberships(of: actor.user)
+        var filter = Events.Filter()
+        filter.organizations = Set(
+            [.personal(actor.user)] + memberships.filter { $0.role >= .manager }.map(\.organization)
+        )
+        filter.listings = Set(Listing.allCases)
+        filter.status = .open
+        return try await ListCursor { [filter] in try await platform.events.list($0, filter) }.collect().map(\.record)
+    }
+
+    @Sendable private func ask(_ call: PageCall) async throws -> PageReply {
+        let (service, user): (DispatchServiceID, UserID) = (try call.id("service"), try call.user())
+        guard let details = try call.read({ details(&$0) }) else { return .redirect(Self.path) }
+        let seen = try call.read { $0.optional("seen", "Prices", .time) }
+        do {
+            return try await call.submit(.createDispatchRequest) { key in
+                try await creation.create(.init(service: service, details: details, seen: seen), by: user, once: key)
+            } then: {
+                try $0.made(DispatchRequestID.self).page
+            }
+        } catch let error as DomainError where error.matches(.unknownPromoCode) {
+            throw call.form.rejecting(
+                "promoCode",
+                "Promo code",
+                "This code is unknown, or is not currently valid for this service."
+            )
+        } catch let error as DomainError where error.code == "promo-exhausted" {
+            throw call.form.rejecting(
+                "promoCode",
+                "Promo code",
+                "This code is used up. Remove it to continue.",
+                status: 409
+            )
+        } catch let error as DomainError where error.matches(.termsChanged) {
+            throw call.form.rejecting("The service has changed. Please check the price and try again")
+        } catch let error as DomainError where error.matches(.unpaidOrder) {
+            let lead = "An earlier order is not paid yet. Please pay it, then come back and send this form again."
+            let links = [ResultView.Link(MenuEntry.orders.path, "See your orders")]
+            return ResultView(.off, "There is a bill to pay first", lead, links).page(status: .conflict)
+        }
+    }
+
+    private func details(_ form: inout Form) -> RequestDetails? {
+        guard let place = form.place("place", "Where") else { return nil }
+        var details = RequestDetails(place: place)
+        details.minutes = Self.minutes(&form)
+        details.address = form.optional("address", "Address", .text(MatchingLimits.addressCharacters))
+        details.note = form.optional("note", "Note", PastedTextRule(MatchingLimits.noteCharacters))
+        details.recipient = form.optional("recipient", "Who needs the help", .text(MatchingLimits.nameCharacters))
+        details.skills = form.skills("skills", "Skills")
+        details.promoCode = form.optional("promoCode", "Promo code", MatchingRules.promoCode)
+        details.event = form.optional("eventId", "Event", IdentifierRule<EventID>())
+        guard form.text("when") == "later" else { return details }
+        if form.text("startsAt") == nil { form.refuse("startsAt", "Start", "Please choose a day and a time.") }
+        details.startsAt = form.time("startsAt", "Start", in: form.timeZone("timeZone"))
+        if let ahead = details.startsAt?.duration(since: platform.services.now),
+            ahead < .seconds(-60) || ahead > .seconds(MatchingLimits.daysAhead * 86_400)
+        {
+            form.refuse("startsAt", "Start", "Please choose a time between now and a year from now.")
+        }
+        return details
+    }
+}
+
+extension PageCall {
+    /// Returns the URL of the next page of a list whose own URL has a query, or nil at its end.
+    func next<Item>(_ page: Page<Item>, keeping url: String) -> String? {
+        next(page).map { url + "&" + $0.drop { $0 != "?" }.dropFirst() }
+    }
+}

@@ -1,0 +1,83 @@
+internal import APIFrame
+internal import APIPlatform
+internal import DomainDispatch
+internal import KVStore
+
+extension DispatchCapability: PageProvider {
+    static let menuEntries: [MenuEntry] = [
+        .orders,
+        MenuEntry(trKey("Shift"), "/associate", in: .account, rank: 62, isInUse: { try await $0.isAssociate() }),
+        MenuEntry(
+            trKey("Earnings"),
+            "/associate/money",
+            in: .account,
+            rank: 64,
+            isInUse: { try await $0.isAssociate() }
+        ),
+        MenuEntry("Services", DispatchDesk.List.services.pattern, in: .helpers, rank: 0),
+        MenuEntry("Helpers", DispatchDesk.List.helpers.pattern, in: .helpers, rank: 10),
+        MenuEntry("Requests", DispatchDesk.List.requests.pattern, in: .helpers, rank: 20),
+        MenuEntry("Orders", DispatchDesk.List.orders.pattern, in: .helpers, rank: 30),
+        MenuEntry("Invoices", DispatchDesk.List.invoices.pattern, in: .helpers, rank: 40),
+        MenuEntry("Promo codes", "/console/dispatch", in: .consoleHelpers, rank: 0),
+        MenuEntry("Social posts", "/console/dispatch/posts", in: .consoleHelpers, rank: 10),
+        MenuEntry("Services", DispatchModerationPages.servicesPath, in: .consoleHelpers, rank: 20),
+        MenuEntry("Unpaid orders", DispatchModerationPages.ordersPath, in: .consoleHelpers, rank: 30),
+    ]
+}
+
+extension MenuContext {
+    fileprivate func isAssociate() async throws -> Bool {
+        guard let user = actor?.user else { return false }
+        return try await platform.services.database.snapshot().associate(user) != nil
+    }
+}
+
+extension Menu {
+    fileprivate static let helpers = Menu("Helpers and orders", in: .more, rank: 30)
+    fileprivate static let consoleHelpers = Menu("Helpers", in: .console, rank: 40)
+}
+
+extension MenuEntry {
+    static let orders = MenuEntry(trKey("Orders"), "/me/orders", in: .account, rank: 60) { context in
+        guard let actor = context.actor else { return false }
+        let platform = context.platform
+        if try await context.hasAny({ try await platform.dispatchRequests.list(.own, for: $0, $1) }) { return true }
+        return try await context.hasAny { try await platform.orders.list(nil, of: actor, $1) }
+    }
+}
+
+extension DispatchCapability: NoticeLinkProvider {
+    static func link(to subject: NoticeSubject, kind: String) -> String? { page(of: subject) }
+}
+
+extension OrderID {
+    var page: String { "/orders/\(self)" }
+}
+
+extension DispatchRequestID {
+    var page: String { "/helpers/requests/\(self)" }
+}
+
+/// A page group whose only dependency is the platform.
+protocol DispatchPageGroup: PageGroup {
+    var platform: Platform { get }
+
+    init(platform: Platform)
+}
+
+extension DispatchPageGroup {
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.init(platform: platform)
+    }
+
+    var now: Instant { platform.services.now }
+    var database: Database { platform.services.database }
+}
+
+extension DispatchCapability: HelperProvider {
+    static func offersHelpers(_ platform: Platform) async throws -> Bool {
+        try await platform.dispatchServices.isAnyOffered()
+    }
+}

@@ -1,0 +1,54 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import KVStore
+
+/// The organization of a manager's page.
+struct DispatchDesk: Sendable {
+    enum List: String, CaseIterable {
+        case services, helpers, requests, orders, invoices
+
+        /// The router's path pattern.
+        var pattern: String { "/dispatch/{organization}/\(rawValue)" }
+
+        func path(_ organization: OrganizationID) -> String { "/dispatch/\(organization)/\(rawValue)" }
+    }
+
+    let organization: OrganizationID
+    let name: String
+    let firstYear: Int
+    let path: String
+
+    /// - Throws: 404 unless the caller manages the organization in the path.
+    init(_ list: List, _ call: PageCall, _ platform: Platform) async throws {
+        let (id, actor): (OrganizationID, Actor) = (try call.id("organization"), try call.actor())
+        let organizations = Organizations(platform.services)
+        let role = try await organizations.role(of: actor.user, in: id, platform.services.database.snapshot())
+        guard let role, role >= .manager else { throw Problem.notFound() }
+        organization = id
+        let record: Organization?
+        do {
+            record = try await organizations.organization(id, actor).record
+        } catch let error as DomainError where error.code == DomainError.notFound.code && id == .personal(actor.user) {
+            // An operator's account has no user record.
+            record = nil
+        }
+        name = record?.name ?? "Personal"
+        firstYear = TimeText.parts(record?.createdAt ?? platform.services.now).date.year
+        path = list.path(id)
+    }
+}
+
+/// A manager's list of services, requests, orders or invoices, for the template `dispatch-list`.
+struct DispatchListView: Sendable {
+    let desk: DispatchDesk
+    let heading: String
+    var filters: [MenuLink] = []
+    let rows: [DispatchRow]
+    /// Shown if there are no rows.
+    let none: String
+    let more: String?
+    var action: ResultView.Link?
+
+    var reply: PageReply { .page("dispatch-list", self, title: "\(heading) of \(desk.name)") }
+}

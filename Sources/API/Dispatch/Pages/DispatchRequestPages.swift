@@ -1,0 +1,198 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import DomainDispatch
+internal import HTTPTypes
+internal import KVStore
+
+/// A request until it has an order, and its cancellation.
+struct DispatchRequestPages: DispatchPageGroup {
+    let platform: Platform
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/helpers/requests/{request}", for: .users, show: show),
+            PageRoute("/helpers/requests/{request}/feed", for: .users, show: follow),
+            PageRoute("/helpers/requests/{request}/cancel", for: .users, show: showCancellation, send: cancel),
+        ]
+    }
+
+    private func find(_ call: PageCall) async throws -> DispatchRequestView {
+        try await platform.dispatchRequests.request(call.id("request"), for: call.user())
+    }
+
+    private struct View: Sendable {
+        let name: String
+        let headline: String
+        let lead: String
+        let progress: String?
+        /// Nil once the request has ended.
+        let cancel: String?
+        let links: [ResultView.Link]
+        let facts: FactList
+        let estimate: FactList
+        let withoutScript: ScriptlessReload?
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let found = try await find(call)
+        let request = found.request
+        if let order = request.order { return .redirect(order.page) }
+        let isOpen = request.status == .scheduled || request.status == .searching
+        let (headline, lead) = Self.texts(of: request, isForManager: found.isForManager)
+        var facts = FactList()
+        if found.isForManager {
+            facts.add("Requested by", try await database.snapshot().disclose(.acting(request.requester)).name)
+        }
+        facts.add("Requested", at: request.createdAt, now: now)
+        if request.status == .searching { facts.add("Searching until", at: request.searchUntil, now: now) }
+        facts.add(request.details, now: now)
+        let back =
+            found.isForManager
+            ? ResultView.Link(
+                DispatchDesk.List.requests.path(request.terms.organization),
+                "All requests",
+                isQuiet: true
+            )
+            : ResultView.Link(MenuEntry.orders.path, "Your orders", isQuiet: true)
+        let view = View(
+            name: request.terms.serviceName,
+            headline: headline,
+            lead: lead,
+            progress: request.status == .searching ? Self.progress(of: request) : nil,
+            cancel: isOpen ? request.id.page + "/cancel" : nil,
+            links: (isOpen || found.isForManager ? [] : Self.repetitions(of: request)) + [back],
+            facts: facts,
+            estimate: FactList(request.estimate, minutes: request.details.minutes, request.terms.rules, total: "About"),
+            withoutScript: request.status == .searching ? ScriptlessReload(address: request.id.page, seconds: 5) : nil
+        )
+        let feed = isOpen ? RecordWatch.url(of: request.id.page, in: request.status.name) : nil
+        return .page("helpers-request", view, title: headline, feed: feed)
+    }
+
+    private static func texts(of request: DispatchRequest, isForManager: Bool) -> (String, String) {
+        let seconds = request.terms.rules.offerSeconds
+        let free = isForManager ? "Nothing is paid." : "You pay nothing."
+        return switch request.status {
+        case .scheduled: ("The request is booked", "We start asking helpers 30 minutes before the start.")
+        case .searching, .matched:
+            (
+                "We are asking helpers nearby",
+                "We ask one at a time, nearest first. Each has \(seconds) seconds to answer."
+            )
+        case .noAssociate:
+            (
+                "No helper is available right now",
+                request.offers == 0
+                    ? "No helper was available within "
+                        + "\(DispatchText.distance(Double(request.terms.rules.searchMeters))). \(free)"
+                    : "We asked \(CountText.of(Int64(request.askedCount), "helper")). \(free)"
+            )
+        case .cancelled: ("The request is cancelled", free)
+        }
+    }
+
+    private static func progress(of request: DispatchRequest) -> String {
+        let asked =
+            request.offers == 0
+            ? "" : " \(CountText.capital(CountText.of(Int64(request.askedCount), "helper"))) asked so far."
+        return (request.openOffer == nil ? "Waiting for a helper to become available." : "A helper is being asked now.")
+            + asked
+    }
+
+    /// Returns links to the form, filled in as it was.
+    private static func repetitions(of request: DispatchRequest) -> [ResultView.Link] {
+        let details = request.details
+        guard let place = details.place else { return [] }
+        let fields: [(String, String?)] = [
+            ("address", details.address), ("note", details.note), ("recipient", details.recipient),
+            ("skills", details.skills.isEmpty ? nil : details.skills.joined(separator: ", ")),
+            ("promoCode", details.promoCode), ("eventId", details.event?.description),
+        ]
+        // A text that would make the URL too long for a server or a proxy is left out.
+        let query = fields.compactMap { name, value in value.map { "&\(name)=\(URLText.encoded($0))" } }
+        let url =
+            AskPages.url(request.terms.service, at: place, minutes: details.minutes)
+            + query.filter { $0.utf8.count <= 1_500 }.joined()
+        return [.init(url, "Ask again"), .init(url + "&when=later", "Choose another time", isQuiet: true)]
+    }
+
+    @Sendable private func follow(_ call: PageCall) async throws -> PageReply {
+        let id = try await find(call).request.id
+        let watch = RecordWatch(database: database, range: id.changeRange, page: id.page) {
+            let request = try await find(call).request
+            return RecordWatch.Reading(state: request.status.name) { [("progress", Self.progress(of: request))] }
+        }
+        return .feed(watch.feed(call))
+    }
+
+    // MARK: Cancelling
+
+    /// Returns the fee that a cancellation would cost now. That of a manager is free.
+    private func fee(of view: DispatchRequestView) async throws -> Money? {
+        guard !view.isForManager, let id = view.request.order,
+            let order = try await database.snapshot().order(id)?.record,
+            order.chargesCancellation(at: now)
+        else { return nil }
+        return order.terms.prices.feeBill.money
+    }
+
+    private struct Cancellation: Sendable {
+        let name: String
+        let back: String
+        let fee: String?
+    }
+
+    @Sendable private func showCancellation(_ call: PageCall) async throws -> PageReply {
+        let found = try await find(call)
+        let request = found.request
+        if request.status == .cancelled || request.status == .noAssociate { return .redirect(request.id.page) }
+        let view = Cancellation(
+            name: request.terms.serviceName,
+            back: request.id.page,
+            fee: try await fee(of: found).map(MoneyText.exact)
+        )
+        return .page("helpers-cancel", view, title: "Cancel the request")
+    }
+
+    @Sendable private func cancel(_ call: PageCall) async throws -> PageReply {
+        let (found, user) = (try await find(call), try call.user())
+        let request = found.request
+        // A fee may have become due since the page was shown.
+        if !call.form.isTicked("fee"), try await fee(of: found) != nil {
+            throw call.form.rejecting("Cancelling is no longer free. Nothing was cancelled")
+        }
+        do {
+            return try await call.submit(Endpoint.cancelDispatchRequest.with(request.id)) { key in
+                try await platform.dispatchRequests.cancel(
+                    request.id,
+                    by: user,
+                    once: key,
+                    answer: DispatchRequestSchemas.cancelled
+                )
+            } then: { _ in
+                request.id.page
+            }
+        } catch let error as DomainError where error.matches(.illegalTransition) {
+            let lead = "The work has started, or the request has ended. Nothing was changed."
+            let links = [ResultView.Link(request.id.page, "See the current status")]
+            return ResultView(.off, "It is too late to cancel", lead, links).page(status: .conflict)
+        }
+    }
+}
+
+extension DispatchRow {
+    init(_ request: DispatchRequest, by name: String?, now: Instant) {
+        self.init(href: request.id.page, name: request.terms.serviceName, detail: name)
+        time = Moment(request.details.startsAt ?? request.createdAt, now: now)
+        let (text, tone) =
+            switch request.status {
+            case .scheduled: ("Booked", "wait")
+            case .searching: ("Searching", "wait")
+            case .matched: ("Helper found", "good")
+            case .noAssociate: ("No helper was available", "warn")
+            case .cancelled: ("Cancelled", "")
+            }
+        (state, self.tone) = (text, tone)
+    }
+}

@@ -1,0 +1,157 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import DomainDispatch
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// Lists, adds, changes and removes an organization's associates.
+struct EngagementPages: PageGroup {
+    private let platform: Platform
+    private let accounts: Accounts
+
+    private var database: Database { platform.services.database }
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform, let users = services.users else { return nil }
+        self.platform = platform
+        accounts = users.accounts
+    }
+
+    var routes: [PageRoute] {
+        let path = DispatchDesk.List.helpers.pattern
+        return [
+            PageRoute(path, for: .users, show: showAll),
+            PageRoute(path + "/new", for: .users, show: showEditor, send: save),
+            PageRoute(path + "/{user}", for: .users, show: showEditor, send: save),
+        ]
+    }
+
+    @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
+        let desk = try await DispatchDesk(.helpers, call, platform)
+        let page = try await platform.associates.list(of: desk.organization, for: call.user(), call.page(limit: 50))
+        let names = try await database.snapshot().disclose(page.items.map(\.engagement.namedUser))
+        let rows = zip(page.items, names).map { item, user in
+            let shift = item.isReachable ? "Online" : item.isOnline ? "No position" : "Offline"
+            let engagement = item.engagement
+            let skills = engagement.skills.isEmpty ? "No skills listed" : engagement.skills.joined(separator: ", ")
+            return DispatchRow(
+                href: "\(desk.path)/\(engagement.user)",
+                name: user.label,
+                detail: skills + "; " + (engagement.zones?.joined(separator: ", ") ?? "all zones"),
+                state: user.consent == .invited ? "Invited" : shift,
+                tone: item.isReachable ? "good" : item.isOnline ? "warn" : ""
+            )
+        }
+        return DispatchListView(
+            desk: desk,
+            heading: "Helpers",
+            rows: rows,
+            none: "There are no helpers yet. Helpers sign up like everybody else, and you add them here.",
+            more: call.next(page),
+            action: .init(desk.path + "/new", "Add a helper")
+        ).reply
+    }
+
+    private struct Editor: Sendable {
+        struct Zone: Sendable {
+            let field: String
+            let name: String
+            let isChosen: Bool
+        }
+
+        let back: String
+        let heading: String
+        /// Nil for an associate who is already engaged.
+        let person: LabelledField?
+        let skills: LabelledField
+        let zones: [Zone]
+    }
+
+    @Sendable private func showEditor(_ call: PageCall) async throws -> PageReply {
+        let desk = try await DispatchDesk(.helpers, call, platform)
+        let services = try await ListCursor { try await platform.dispatchServices.list(of: desk.organization, $0) }
+            .collect().map(\.record.details)
+        var form = call.form
+        var chosen = Self.zones(in: form)
+        var name: String?
+        if !call.part("user").isEmpty {
+            let (id, snapshot): (UserID, Snapshot) = (try call.id("user"), try await database.snapshot())
+            guard let engagement = try await snapshot.engagement(of: id, in: desk.organization) else {
+                throw Problem.notFound()
+            }
+            name = try await snapshot.disclose(engagement.namedUser).label
+            form.suggest(engagement.skills.joined(separator: ", "), for: "skills")
+            if call.request.isRead { chosen = engagement.zones ?? [] }
+        }
+        let needed = Set(services.flatMap(\.skills)).sorted().joined(separator: ", ")
+        let hint = "Separate them with commas." + (needed.isEmpty ? "" : " Your services need: \(needed).")
+        let zones = Set(services.flatMap { $0.zones.map(\.name) } + chosen).sorted()
+        let view = Editor(
+            back: desk.path,
+            heading: name ?? "Add a helper",
+            person: name != nil
+                ? nil
+                : LabelledField(
+                    "person",
+                    "Email address or username",
+                    hint: "As used for their account on this site",
+                    mode: "email",
+                    in: form
+                ),
+            skills: LabelledField("skills", "Skills", hint: hint, in: form),
+            zones: zip(1..., zones).map { Editor.Zone(field: "zone-\($0)", name: $1, isChosen: chosen.contains($1)) }
+        )
+        return .page("dispatch-helper", view, title: view.heading, form: form)
+    }
+
+    private static func zones(in form: Form) -> [String] { form.names(like: "zone-*").compactMap(form.text).sorted() }
+
+    @Sendable private func save(_ call: PageCall) async throws -> PageReply {
+        let (desk, manager) = (try await DispatchDesk(.helpers, call, platform), try call.user())
+        let user: UserID = call.part("user").isEmpty ? try await person(in: call.form) : try call.id("user")
+        if call.form.text("step") == "remove" {
+            try await call.repeating {
+                try await platform.associates.dismiss(user, from: desk.organization, by: manager)
+            }
+            return .redirect(desk.path)
+        }
+        let (skills, zones) = (try call.read { $0.skills("skills", "Skills") }, Self.zones(in: call.form))
+        try await call.repeating {
+            _ = try await platform.associates.engage(
+                user,
+                in: desk.organization,
+                skills: skills,
+                zones: zones.isEmpty ? nil : zones,
+                by: manager
+            )
+        }
+        return .redirect(desk.path)
+    }
+
+    /// Finds the user that a manager has named. An address counts only once it is confirmed: anybody can sign up with
+    /// another person's address, and associates learn where people live.
+    private func person(in form: Form) async throws -> UserID {
+        let label = "Email address or username"
+        guard let typed = form.text("person") else { throw form.rejecting("person", label, "Please fill this in.") }
+        // Mail programs copy an address as `Ivo <ivo@example.org>`.
+        let text = String(typed.split { $0 == "<" || $0 == ">" }.last ?? "").trimmed.replacing("mailto:", with: "")
+        let snapshot = try await database.snapshot()
+        guard text.dropFirst().contains("@") else {
+            if let name = Username(String(text.drop { $0 == "@" })), let user = try await accounts.user(named: name) {
+                return user.record.id
+            }
+            throw form.rejecting("person", label, "No account has this username.")
+        }
+        let address = FoldedAddress(text)
+        let holder = text.utf8.count <= 254 ? try await snapshot.userID(confirmed: address) : nil
+        guard let holder else {
+            let advice =
+                "No account has confirmed this address. Ask the helper to open the link in our welcome email, "
+                + "or enter their username."
+            throw form.rejecting("person", label, advice)
+        }
+        return holder
+    }
+}

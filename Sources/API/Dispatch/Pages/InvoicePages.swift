@@ -1,0 +1,111 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import DomainDispatch
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// Invoices and credit notes: an organization's list, and the API's documents for browser sessions.
+struct InvoicePages: PageGroup {
+    private let platform: Platform
+    private let documents: [Route]
+    private let dependencies: RouteDependencies
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform, let documents = InvoiceRoutes(services.api)?.routes else { return nil }
+        self.platform = platform
+        self.documents = documents
+        dependencies = RouteDependencies(bodies: services.bodies, timestamps: nil)
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute(DispatchDesk.List.invoices.pattern, for: .users, show: showAll),
+            PageRoute("/invoices/{invoice}", for: .users, show: show),
+            document("/invoices/{invoice}/print", .invoice),
+            document("/invoices/{invoice}/invoice.pdf", .invoicePDF),
+        ]
+    }
+
+    private func document(_ path: String, _ endpoint: Endpoint) -> PageRoute {
+        PageRoute(path, for: .users) { call in
+            guard let respond = documents.first(where: { $0.operation.path == endpoint.path })?.respond else {
+                throw Problem.notFound()
+            }
+            return .other(try await respond(call.request, call.context, dependencies))
+        }
+    }
+
+    private struct View: Sendable {
+        let heading: String
+        let path: String
+        let order: String
+        let facts: FactList
+        let bill: FactList
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let invoice = try await platform.invoices.invoice(call.id("invoice"), for: call.actor()).invoice
+        let money = { Money($0, invoice.bill.currency) }
+        var facts = FactList()
+        facts.add("From", invoice.sellerName)
+        facts.add("To", invoice.buyerName)
+        facts.add("For", invoice.serviceName)
+        facts.add("Issued", at: invoice.issuedAt, now: platform.services.now)
+        facts.add("Corrects invoice", invoice.correction?.number.description)
+        facts.add("Paid by", invoice.paidBy == .nothing ? nil : CountText.capital(invoice.paidBy.name))
+        var bill = FactList()
+        bill.add(invoice.minutes == nil ? "Cancellation fee" : "Base fee", money(invoice.bill.baseFee))
+        bill.add("Time, " + DispatchText.duration(minutes: invoice.minutes ?? 0), money(invoice.bill.time))
+        bill.addAdjustments(of: invoice.bill, taxBasisPoints: invoice.taxBasisPoints)
+        bill.add(invoice.correction == nil ? "Paid" : "Refunded", invoice.bill.money, isSum: true)
+        let view = View(
+            heading: invoice.heading,
+            path: invoice.page,
+            order: invoice.order.page,
+            facts: facts,
+            bill: bill
+        )
+        return .page("invoice", view, title: view.heading)
+    }
+
+    @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
+        let (desk, actor, now) = (
+            try await DispatchDesk(.invoices, call, platform), try call.actor(), platform.services.now
+        )
+        let (invoices, current) = (platform.invoices, TimeText.parts(now).date.year)
+        let year = call.query["year"].flatMap { Int($0) }.flatMap { (1970...9_999).contains($0) ? $0 : nil }
+        let page = try await invoices.list(of: desk.organization, year: year, for: actor, call.page(limit: 50))
+        let all = MenuLink(address: desk.path, text: "All years", isCurrent: year == nil)
+        let years = (min(desk.firstYear, current)...current).reversed().map {
+            MenuLink(address: "\(desk.path)?year=\($0)", text: "\($0)", isCurrent: $0 == year)
+        }
+        return DispatchListView(
+            desk: desk,
+            heading: "Invoices",
+            filters: [all] + years,
+            rows: page.items.map { DispatchRow($0.invoice, now: now) },
+            none: "There are no invoices. An invoice is issued when an order is paid.",
+            more: call.next(page, keeping: "\(desk.path)?year=\(year.map { "\($0)" } ?? "all")")
+        ).reply
+    }
+}
+
+extension Invoice {
+    fileprivate var heading: String { (correction == nil ? "Invoice " : "Credit note ") + number.description }
+    fileprivate var page: String { "/invoices/\(id)" }
+}
+
+extension DispatchRow {
+    init(_ invoice: Invoice, now: Instant) {
+        self.init(
+            href: invoice.page,
+            name: invoice.heading,
+            detail: invoice.buyerName,
+            time: Moment(invoice.issuedAt, now: now)
+        )
+        let total = invoice.bill.total
+        amount = MoneyText.exact(Money(invoice.correction == nil ? total : -total, invoice.bill.currency))
+    }
+}

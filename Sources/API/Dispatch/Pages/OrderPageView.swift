@@ -1,0 +1,231 @@
+internal import APIFrame
+internal import APIPlatform
+internal import DomainDispatch
+internal import DomainPositions
+
+/// An order as one reader sees it, with the forms that they may use now. For the template `order`.
+struct OrderPageView: Sendable {
+    struct Directions: Sendable {
+        let destination: String
+        let app: String
+        let web: String
+    }
+
+    /// The associate's form to arrive or to start.
+    struct CodeForm: Sendable {
+        let isArrival: Bool
+        let field: LabelledField
+        let noShowAt: Moment?
+    }
+
+    struct PaymentForm: Sendable {
+        let tip: LabelledField
+        let total: String
+        let wallet: String
+        let missing: String?
+        let hasCards: Bool
+        let allowsCash: Bool
+        /// Until this time, announced cash excludes other ways to pay.
+        let cashUntil: Moment?
+    }
+
+    struct CashForm: Sendable {
+        let tip: LabelledField
+        let total: String
+        /// The commission and tax that confirming costs.
+        let dues: String
+        let confirm: String
+        /// Nil unless somebody claims that cash was paid.
+        let deny: String?
+    }
+
+    struct RatingForm: Sendable {
+        let name: String
+        let scores: [KeyedOption]
+    }
+
+    struct Remark: Sendable {
+        let author: String
+        let rating: String?
+        let comment: String?
+    }
+
+    struct ReassignmentForm: Sendable {
+        let helpers: [KeyedOption]
+        let isOpen: Bool
+    }
+
+    struct FoldedForm: Sendable {
+        let fields: [LabelledField]
+        let isOpen: Bool
+    }
+
+    let id: String
+    let name: String
+    let status: OrderStatusText
+    let whereabouts: OrderWhereabouts?
+    let code: String?
+    let facts: FactList
+    let bill: FactList?
+    let isEstimate: Bool
+    let links: [ResultView.Link]
+    var directions: Directions?
+    var sharing: LocationSharing?
+    var codeForm: CodeForm?
+    var canStop = false
+    /// The URL at which a requester or a manager cancels the request.
+    var cancellation: String?
+    var search: String?
+    var payment: PaymentForm?
+    var cash: CashForm?
+    var waiver: LabelledField?
+    var refund: FoldedForm?
+    var correction: FoldedForm?
+    var reassignment: ReassignmentForm?
+    var earnings: FactList?
+    var documents: [DispatchRow] = []
+    var rating: RatingForm?
+    var remarks: [Remark] = []
+    /// The tag by which a post in a social network becomes feedback.
+    var tag: String?
+    var isLive = false
+    var awaitsOffers = false
+    var withoutScript: ScriptlessReload?
+
+    init(_ view: OrderView, searchesAgain: Bool, _ form: Form, _ positions: Positions, now: Instant) {
+        let order = view.order
+        id = "\(order.id)"
+        name = order.terms.serviceName
+        status = OrderStatusText(view, searchesAgain: searchesAgain)
+        whereabouts = OrderWhereabouts(view, positions)
+        let isBeforeWork = order.status == .accepted || order.status == .arrived
+        code = isBeforeWork ? view.code : nil
+        facts = Self.facts(of: view, now: now)
+        isEstimate = order.endedAt == nil
+        bill = order.status == .cancelled ? nil : Self.bill(of: order)
+        let back =
+            switch view.role {
+            case .requester: ResultView.Link(MenuEntry.orders.path, "Your orders")
+            case .associate: ResultView.Link(AssociatePages.path, "Your shift")
+            case .manager: ResultView.Link(DispatchDesk.List.orders.path(order.organization), "All orders")
+            }
+        links = [back, .init(order.id.page + "/history", "History")]
+        isLive = !order.status.isFinal
+        canStop = order.status == .started
+        if searchesAgain, view.role != .associate { search = order.request.page }
+        if isBeforeWork && view.role == .requester || isEstimate && view.role == .manager {
+            cancellation = order.request.page + "/cancel"
+        }
+        if view.role == .requester, isEstimate { sharing = .optional }
+        if view.role == .associate { addAssociateParts(order, form, now: now) }
+        if view.role != .requester, order.status != .cancelled, order.billing.payment?.status != .waived {
+            var list = FactList()
+            list.add("Less tax", Money(-order.bill.tax, order.bill.currency))
+            list.add("Promo code, paid by the platform", Money(order.bill.discount, order.bill.currency))
+            list.add("Commission", Money(-order.bill.commission, order.bill.currency))
+            list.add(
+                view.role == .associate ? "You earn" : "The helper earns",
+                Money(order.bill.earnings, order.bill.currency),
+                isSum: true
+            )
+            earnings = list
+        }
+        addSettlementForms(view, form)
+        let hasNoFields = order.status == .processing || isEstimate && view.role != .associate
+        if hasNoFields { withoutScript = ScriptlessReload(address: order.id.page) }
+    }
+
+    private mutating func addAssociateParts(_ order: Order, _ form: Form, now: Instant) {
+        if order.releasedAt == nil { sharing = .required(form) }
+        guard order.status == .accepted || order.status == .arrived else { return }
+        let isArrival = order.status == .accepted
+        let hint =
+            isArrival
+            ? "Only needed if we do not see you within \(OrderLimits.arrivalMeters) m of the location" : "Four digits"
+        codeForm = CodeForm(
+            isArrival: isArrival,
+            field: LabelledField("code", "Code", hint: hint, mode: "numeric", in: form),
+            noShowAt: order.noShowAt.map { Moment($0, now: now) }
+        )
+        guard isArrival, let place = order.details.place?.description.replacing(" ", with: "") else { return }
+        directions = Directions(
+            destination: order.details.address ?? place,
+            app: "geo:\(place)?q=\(place)",
+            web: "https://www.openstreetmap.org/directions?to=\(place)"
+        )
+    }
+
+    private mutating func addSettlementForms(_ view: OrderView, _ form: Form) {
+        let order = view.order
+        let money = { MoneyText.exact(Money($0, order.bill.currency)) }
+        if view.isManager, order.billing.refundable > 0 {
+            let isCash = order.billing.payment?.method == .cash
+            let hint =
+                "Leave it empty to refund the rest, \(money(order.billing.refundable))."
+                + (isCash ? " Cash is returned by hand." : "")
+            let fields = [
+                LabelledField("amount", "Amount", hint: hint, mode: "decimal", in: form),
+                LabelledField("reason", "Reason (optional)", in: form),
+            ]
+            refund = FoldedForm(fields: fields, isOpen: form.text("step") == "refund")
+        }
+        guard order.status == .unpaid else { return }
+        if view.isManager { waiver = LabelledField("reason", "Reason", hint: "Both parties see it", in: form) }
+        let claim = order.billing.payment?.status
+        let isDisputed = claim == .disputed
+        guard view.role == .manager || view.role == .associate && (!isDisputed || view.isManager) else {
+            return
+        }
+        let isOwn = view.role == .associate
+        var form = form
+        form.suggest(
+            order.bill.tip > 0 ? MoneyText.plain(Money(order.bill.tip, order.bill.currency)) : nil,
+            for: "cashTip"
+        )
+        cash = CashForm(
+            tip: LabelledField("cashTip", "Tip in cash", hint: "Optional", mode: "decimal", in: form),
+            total: money(order.bill.total - order.bill.tip),
+            dues: money(order.bill.commission + order.bill.tax),
+            confirm: isOwn ? "I have received the cash" : "The cash was paid",
+            deny: isDisputed && !isOwn
+                ? "No cash was paid" : claim == .awaitingCash && isOwn ? "I did not receive it" : nil
+        )
+    }
+
+    private static func bill(of order: Order) -> FactList {
+        let total =
+            if order.endedAt == nil { "About" } else if order.status != .closed { "To pay" } else {
+                order.billing.payment?.status == .waived ? "Waived" : "Paid"
+            }
+        var list = FactList(
+            order.bill,
+            base: order.isFeeDue ? "Cancellation fee" : "Base fee",
+            minutes: order.minutes ?? order.details.minutes,
+            order.terms.rules,
+            total: total
+        )
+        list.add("Refunded", Money(-order.billing.refunded, order.bill.currency))
+        list.add("Charged back", Money(-order.billing.disputed, order.bill.currency))
+        return list
+    }
+
+    private static func facts(of view: OrderView, now: Instant) -> FactList {
+        let order = view.order
+        var facts = FactList()
+        let describe = { (party: OrderParty) in
+            party.name + (party.rating.mean.map { ", rated " + DispatchText.rating($0) } ?? "")
+        }
+        if view.role != .associate { facts.add("Helper", describe(view.associate)) }
+        if view.role != .requester { facts.add("Requested by", describe(view.requester)) }
+        facts.add(order.details, now: now)
+        facts.add("Price", DispatchText.price(order.terms.rules))
+        if order.status == .accepted { facts.add("Expected by", at: order.arriveBy, now: now) }
+        facts.add("Arrived", at: order.arrivedAt, now: now)
+        facts.add("Started", at: order.startedAt, now: now)
+        if order.status == .started { facts.add("Latest end time", at: order.stopAt, now: now) }
+        facts.add("Ended", at: order.endedAt, now: now)
+        facts.add("Why the bill was lowered", order.billing.correctionReason)
+        facts.add("Order", "\(order.id)")
+        return facts
+    }
+}

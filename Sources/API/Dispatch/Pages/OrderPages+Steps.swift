@@ -1,0 +1,118 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import APIPositions
+internal import DomainDispatch
+internal import KVStore
+
+extension OrderPages {
+    /// All forms of an order's page post to it, and name what they do in `step`.
+    @Sendable func send(_ call: PageCall) async throws -> PageReply {
+        let order = try await find(call).order
+        do {
+            switch call.form.text("step") ?? "" {
+            case "pay": return try await pay(order, call)
+            case "cash-received", "cash-missing": return try await confirmCash(order, call)
+            case "refund": return try await refund(order, call)
+            case "rate": return try await rate(order, call)
+            case "position":
+                try PositionPages.reportTyped(call, to: platform.positions)
+                return .redirect(order.id.page)
+            case let name:
+                guard let kind = OrderStep.Kind(rawValue: name) else {
+                    throw FormRejection(form: call.form.withNotice("Please choose an action"))
+                }
+                return try await take(kind, order, call)
+            }
+        } catch {
+            throw Self.rejection(error, order, call.form) ?? error
+        }
+    }
+
+    /// Returns the form with a refusal in the reader's terms, or nil if the error's own text will do.
+    static func rejection(_ error: any Error, _ order: Order, _ form: Form) -> FormRejection? {
+        if let error = error as? TooManyOrderCodes {
+            let advice = "Too many wrong codes. Please try again in \(error.retryAfterSeconds) seconds."
+            return form.rejecting("code", "Code", advice, status: 429)
+        }
+        guard let error = error as? DomainError else { return nil }
+        return switch error.code {
+        case "illegal-transition":
+            form.rejecting("The order has changed, so nothing was done. Its current status is below")
+        case "already-paid": form.rejecting("The order is already settled, so nothing was paid twice")
+        case "payment-in-progress": form.rejecting("Another payment for this order is in progress, so nothing was done")
+        case "insufficient-funds": form.rejecting("Your wallet balance is too low")
+        case "already-rated": form.rejecting("You have already rated this order")
+        case "too-early": form.rejecting("Please wait a little longer before you report that nobody is there")
+        case "wrong-code":
+            form.rejecting(
+                "code",
+                "Code",
+                "This code is incorrect. It has four digits, and is on the requester’s page."
+            )
+        case "associate-unavailable":
+            form.rejecting("This helper is busy, too far away or not qualified, so nothing was changed")
+        case "too-far" where form.text("step") == "no-show":
+            form.rejecting("We do not see you at the location. Share an accurate position there, or cancel the order")
+        case "too-far":
+            form.rejecting(
+                "code",
+                "Code",
+                "We do not see you within \(OrderLimits.arrivalMeters) m of the location. "
+                    + "If you are there, enter the requester’s code.",
+                status: 409
+            )
+        case "refund-too-large":
+            form.rejecting(
+                "amount",
+                "Amount",
+                "At most \(MoneyText.exact(Money(order.billing.refundable, order.bill.currency))) can be refunded.",
+                status: 409
+            )
+        default: nil
+        }
+    }
+
+    private func take(_ kind: OrderStep.Kind, _ order: Order, _ call: PageCall) async throws -> PageReply {
+        let actor = try call.actor()
+        let step = try call.read { form -> OrderStep in
+            switch kind {
+            case .arrive: .arrive(code: form.optional("code", "Code", OrderSchemas.code))
+            case .start: .start(code: form.required("code", "Code", OrderSchemas.code))
+            case .stop: .stop
+            case .cancel: .cancel
+            case .noShow: .noShow
+            case .waive: .waive(reason: form.required("reason", "Reason", OrderSchemas.reason))
+            case .reassign: .reassign(to: form.optional("associateId", "Ask first", IdentifierRule<UserID>()))
+            case .correct: .correct(Self.correction(of: order, in: &form))
+            }
+        }
+        return try await call.submit(Endpoint.orderStep(kind).with(order.id)) { key in
+            try await platform.orders.take(step, on: order.id, by: actor, once: key, answer: OrderSchemas.changed)
+        } then: { _ in
+            kind == .cancel ? AssociatePages.path : order.id.page
+        }
+    }
+
+    private func rate(_ order: Order, _ call: PageCall) async throws -> PageReply {
+        let actor = try call.actor()
+        let (rating, comment) = try call.read { form in
+            (
+                Int(form.required("rating", "Rating", OrderSchemas.rating)),
+                form.optional("comment", "Comment", PastedTextRule(OrderLimits.commentCharacters))
+            )
+        }
+        return try await call.submit(Endpoint.orderFeedback.with(order.id)) { key in
+            try await platform.orderFeedbacks.give(
+                rating: rating,
+                comment: comment,
+                on: order.id,
+                by: actor,
+                once: key,
+                answer: OrderSchemas.rated
+            )
+        } then: { _ in
+            order.id.page + "#feedback"
+        }
+    }
+}

@@ -1,0 +1,151 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIPlatform
+internal import APIPositions
+internal import DomainDispatch
+internal import KVStore
+
+/// An order's one page, for its requester, its associate and the organization's managers. It shows the current state,
+/// and loads itself again when that changes.
+struct OrderPages: DispatchPageGroup {
+    let platform: Platform
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/orders/{order}", for: .users, show: show, send: send),
+            PageRoute("/orders/{order}/feed", for: .users, show: follow),
+            PageRoute("/orders/{order}/history", for: .users, show: showHistory),
+            PageRoute(
+                "/orders/{order}/card",
+                for: .users,
+                keeping: ["card", "attempt", "tip"],
+                show: showCard,
+                send: payFromCard
+            ),
+        ]
+    }
+
+    func find(_ call: PageCall) async throws -> OrderView {
+        try await platform.orders.order(call.id("order"), for: call.actor())
+    }
+
+    /// Leaves out the changes that do not alter the page's forms, because a reload discards what is being typed.
+    private static func state(of view: OrderView) -> String {
+        let order = view.order
+        let release = view.role == .associate && order.releasedAt != nil ? ".released" : ""
+        return "\(order.status.name).\(order.billing.payment?.status.name ?? "none").\(order.bill.total)" + release
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        var found = try await find(call)
+        if found.role == .requester, found.order.status == .processing {
+            let payment = try await CheckoutView.reading(call) {
+                try await platform.orderPayments.cardPayment(of: found.order)
+            }
+            if let page = self.page(of: payment, found.order, call) { return page }
+            // Asking the gateway may have settled the payment.
+            found = try await find(call)
+        }
+        let order = found.order
+        var searchesAgain = false
+        if order.status == .cancelled, found.role != .associate {
+            searchesAgain =
+                try await platform.dispatchRequests.request(order.request, for: call.user()).request.order != order.id
+        }
+        var form = call.form
+        var view = OrderPageView(found, searchesAgain: searchesAgain, form, platform.positions, now: now)
+        if found.role == .requester, order.status == .unpaid { view.payment = try await paymentForm(found, &form) }
+        if found.isManager { try await addManagerForms(order, call, to: &view) }
+        if order.status == .closed { try await addDocumentsAndFeedback(found, call, to: &view) }
+        var feed = view.isLive ? RecordWatch.url(of: order.id.page, in: Self.state(of: found)) : nil
+        // A released associate gets offers again, and must not miss them while they are still on this page.
+        if found.role == .associate, order.releasedAt != nil,
+            try await database.snapshot().associate(order.associate)?.record.isOnline == true
+        {
+            (view.sharing, view.awaitsOffers, feed) = (.required(form), true, AssociatePages.offersFeed)
+        }
+        return .page("order", view, title: view.status.headline, form: form, feed: feed)
+    }
+
+    private func addDocumentsAndFeedback(
+        _ found: OrderView,
+        _ call: PageCall,
+        to view: inout OrderPageView
+    ) async throws {
+        let (order, actor) = (found.order, try call.actor())
+        if let id = order.billing.invoice {
+            view.documents = [DispatchRow(try await platform.invoices.invoice(id, for: actor).invoice, now: now)]
+        }
+        if order.billing.refunded > 0 {
+            let refunds = ListCursor { try await platform.orderRefunds.list(of: order.id, for: actor, $0) }
+            for try await item in refunds {
+                var row = DispatchRow(item.creditNote, now: now)
+                row.detail = item.refund.reason ?? row.detail
+                if item.refund.status == .processing { (row.state, row.tone) = ("On its way", "wait") }
+                view.documents.append(row)
+            }
+        }
+        let items = try await ListCursor { try await platform.orderFeedbacks.list(of: order.id, for: actor, $0) }
+            .collect()
+        view.remarks = items.map { item in
+            let party = item.feedback.role == .requester ? found.requester : found.associate
+            let poster = item.post.map { "\($0.content.author ?? "Someone") on \($0.content.network)" }
+            return OrderPageView.Remark(
+                author: poster ?? (item.feedback.role == found.role ? "You" : party.name),
+                rating: item.feedback.rating.map { "\($0) of 5" },
+                comment: item.comment
+            )
+        }
+        guard found.role != .manager else { return }
+        if found.role == .requester { view.tag = "#gala \(order.id)" }
+        guard let end = order.feedbackUntil, now <= end, !items.contains(where: { $0.feedback.role == found.role })
+        else { return }
+        view.rating = OrderPageView.RatingForm(
+            name: (found.role == .requester ? found.associate : found.requester).name,
+            scores: OrderLimits.ratings.map { KeyedOption("\($0)", "\($0)", chosen: call.form.text("rating")) }
+        )
+    }
+
+    @Sendable private func follow(_ call: PageCall) async throws -> PageReply {
+        let first = try await find(call)
+        let (id, positions) = (first.order.id, platform.positions)
+        let interval = Duration.seconds(first.order.endedAt == nil && first.role != .manager ? 2 : 20)
+        let watch = RecordWatch(database: database, range: id.changeRange, page: id.page, interval: interval) {
+            let view = try await find(call)
+            return RecordWatch.Reading(state: Self.state(of: view)) {
+                OrderWhereabouts(view, positions)?.fragments ?? []
+            }
+        }
+        return .feed(watch.feed(call))
+    }
+
+    // MARK: History
+
+    private struct History: Sendable {
+        struct Entry: Sendable {
+            let what: String
+            let who: String
+            let at: Moment
+        }
+
+        let back: String
+        let name: String
+        let entries: [Entry]
+        let more: String?
+    }
+
+    @Sendable private func showHistory(_ call: PageCall) async throws -> PageReply {
+        let order = try await find(call).order
+        let page = try await platform.orders.history(of: order.id, for: call.actor(), call.page(limit: 100))
+        let names = try await database.snapshot().disclose(page.items.compactMap(\.actor).map(NamedUser.acting))
+        let entries = page.items.map { entry in
+            History.Entry(
+                what: OrderStatusText.text(of: entry.event),
+                who: names.first { $0.id == entry.actor }?.label ?? "Automatic",
+                at: Moment(entry.at, now: now)
+            )
+        }
+        let view = History(back: order.id.page, name: order.terms.serviceName, entries: entries, more: call.next(page))
+        return .page("order-history", view, title: "Order history")
+    }
+}

@@ -1,0 +1,51 @@
+internal import APIFrame
+internal import APIKit
+internal import KVStore
+
+/// Keeps a page in step with the record that it shows.
+///
+/// A page names the state in which it was rendered in its feed's URL. Once the record is in another state, the feed
+/// makes the browser load the page again. So the server renders every form, and a change between rendering and
+/// connecting is not missed.
+struct RecordWatch: Sendable {
+    struct Reading: Sendable {
+        let state: String
+        /// Renders the elements with `data-live`, which change without a reload.
+        let fragments: @Sendable () -> [(name: String, markup: String)]
+    }
+
+    let database: Database
+    let range: KeyRange
+    /// The page's path.
+    let page: String
+    /// How often the fragments are rendered again while the record stays the same.
+    var interval = Duration.seconds(20)
+    let read: @Sendable () async throws -> Reading
+
+    static func url(of page: String, in state: String) -> String { "\(page)/feed?seen=\(URLText.encoded(state))" }
+
+    func feed(_ call: PageCall) -> Feed {
+        let seen = call.query["seen"]
+        return Feed { client in
+            var cursor = try await database.snapshot().timestamp
+            var reading = try await read()
+            var sent: [String: String] = [:]
+            while reading.state == seen {
+                for (name, markup) in reading.fragments() where sent.updateValue(markup, forKey: name) != markup {
+                    try client.send(markup, as: .text, id: "0", event: name)
+                }
+                try await client.pace()
+                let changes = try await database.changes(in: range, after: cursor, wait: interval)
+                // Cancellation ends the wait without an error.
+                try Task.checkCancellation()
+                cursor = changes.next
+                if !changes.entries.isEmpty { reading = try await read() }
+            }
+            try client.reload(page)
+        }
+    }
+}
+
+extension FeedClient {
+    func reload(_ page: String) throws { try send(page, as: .text, id: "0", event: "go") }
+}

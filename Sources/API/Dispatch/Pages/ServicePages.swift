@@ -1,0 +1,133 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import DomainDispatch
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// Lists, creates and changes an organization's services.
+struct ServicePages: DispatchPageGroup {
+    let platform: Platform
+
+    var routes: [PageRoute] {
+        let path = DispatchDesk.List.services.pattern
+        return [
+            PageRoute("/dispatch/{organization}", for: .users, show: showDesk),
+            PageRoute(path, for: .users, show: showAll),
+            PageRoute(path + "/new", for: .users, show: showNew, send: create),
+            PageRoute(path + "/{service}", for: .users, show: showEditor, send: change),
+        ]
+    }
+
+    @Sendable private func showDesk(_ call: PageCall) async throws -> PageReply {
+        .redirect(try await DispatchDesk(.services, call, platform).path)
+    }
+
+    @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
+        let desk = try await DispatchDesk(.services, call, platform)
+        let page = try await platform.dispatchServices.list(of: desk.organization, call.page(limit: 50))
+        let rows = page.items.map(\.record).map { service in
+            let zones = CountText.of(Int64(service.details.zones.count), "zone")
+            let detail = "\(DispatchText.price(service.details.terms)), \(zones)"
+            return DispatchRow(
+                href: "\(desk.path)/\(service.id)",
+                name: service.details.name,
+                detail: detail,
+                state: service.isHidden ? "Hidden by an admin" : nil,
+                tone: "bad"
+            )
+        }
+        return DispatchListView(
+            desk: desk,
+            heading: "Services",
+            rows: rows,
+            none: "There are no services yet. A service defines what helpers do, where, and at what price.",
+            more: call.next(page),
+            action: .init(desk.path + "/new", "New service")
+        ).reply
+    }
+
+    private struct Editor: Sendable {
+        let back: String
+        let heading: String
+        /// The version being edited, so that concurrent changes are not silently overwritten.
+        let version: String?
+        let commission: String
+        let editor: ServiceForm.View
+    }
+
+    private var commission: String {
+        DispatchText.percent(basisPoints: platform.registry[ClusterSettings.self][.dispatchCommission])
+    }
+
+    @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
+        let desk = try await DispatchDesk(.services, call, platform)
+        var form = call.form
+        ServiceForm.suggest(nil, in: &form)
+        let view = Editor(
+            back: desk.path,
+            heading: "New service",
+            version: nil,
+            commission: commission,
+            editor: .init(form, zones: 0)
+        )
+        return .page("dispatch-service", view, title: view.heading, form: form)
+    }
+
+    @Sendable private func create(_ call: PageCall) async throws -> PageReply {
+        let (desk, user) = (try await DispatchDesk(.services, call, platform), try call.user())
+        let details = try call.read(ServiceForm.read)
+        return try await call.submit(Endpoint.createService.with(desk.organization)) { key in
+            try await platform.dispatchServices.create(
+                details,
+                in: desk.organization,
+                by: user,
+                once: key,
+                answer: DispatchServiceSchemas.created
+            )
+        } then: { _ in
+            desk.path
+        }
+    }
+
+    @Sendable private func showEditor(_ call: PageCall) async throws -> PageReply {
+        let desk = try await DispatchDesk(.services, call, platform)
+        let stored = try await platform.dispatchServices.service(call.id("service"), in: desk.organization)
+        let details = stored.record.details
+        var form = call.form
+        if call.request.isRead { ServiceForm.suggest(details, in: &form) }
+        let view = Editor(
+            back: desk.path,
+            heading: details.name,
+            version: form.text("version") ?? "\(stored.version.rawValue)",
+            commission: commission,
+            editor: .init(form, zones: details.zones.count)
+        )
+        return .page("dispatch-service", view, title: "Edit " + details.name, form: form)
+    }
+
+    @Sendable private func change(_ call: PageCall) async throws -> PageReply {
+        let (desk, user) = (try await DispatchDesk(.services, call, platform), try call.user())
+        let (id, services): (DispatchServiceID, DispatchServices) = (try call.id("service"), platform.dispatchServices)
+        let details = try call.read(ServiceForm.read)
+        guard let seen = call.form.text("version").flatMap({ UInt64($0) }) else { throw Problem.preconditionRequired }
+        do {
+            try await call.repeating {
+                _ = try await services.change(id, in: desk.organization, seen: Timestamp(seen), by: user) {
+                    $0 = details
+                }
+            }
+        } catch let error as DomainError where error.kind == .stale {
+            let current = try await services.service(id, in: desk.organization)
+            // Equal details are this form's own, sent twice.
+            guard current.record.details != details else { return .redirect(desk.path) }
+            var form = call.form.withNotice(
+                "Someone else has changed this service. Save again to overwrite their changes"
+            )
+            form.put("\(current.version.rawValue)", for: "version")
+            throw FormRejection(form: form, status: 412)
+        }
+        return .redirect(desk.path)
+    }
+}

@@ -1,0 +1,90 @@
+internal import APIPlatform
+
+/// Conventions that apply to all routes, for the OpenAPI document and the HTML reference. Backticks mark inline code,
+/// and a four-space indent marks a code block.
+enum Overview {
+    struct Section: Sendable {
+        let title: String
+        let text: String
+    }
+
+    static let sections = [
+        Section(
+            title: "Tokens",
+            text: """
+                `POST /v1/users` signs up, `POST /v1/sessions` logs in and returns an `accessToken`. Send it with each request:
+
+                    Authorization: Bearer eyJhbGciOi…
+
+                It is valid for `expiresIn` seconds. `POST /v1/sessions/refresh` exchanges the single-use \
+                `refreshToken` for a new pair. Public routes also reject an invalid token.
+                """
+        ),
+        Section(
+            title: "Values",
+            text: """
+                Bodies are JSON in UTF-8. IDs are 64-bit numbers encoded as strings. Money is an integer number of \
+                minor units with an ISO 4217 currency code: `{"amount": 1250, "currency": "USD"}` is 12.50 dollars. \
+                Times are RFC 3339 and are returned in UTC. Unknown and duplicate members are rejected. `null` counts \
+                as absent, except in an update, where it removes the member.
+                """
+        ),
+        Section(
+            title: "Errors",
+            text: """
+                Every error is `application/problem+json` (RFC 9457). Rely on `code`; `title` and `detail` are for display. \
+                `errors` lists validation errors, each with a `pointer` into the body or a `parameter` name:
+
+                    {"type": "urn:gala:problem:invalid", "title": "The request contains invalid values.", "status": 422,
+                     "code": "invalid", "errors": [{"pointer": "/name", "code": "too-short",
+                     "detail": "must have at least 1 characters"}], "requestId": "q2mOyWZf1nYh0Zb3"}
+
+                A problem may have additional members.
+                """
+        ),
+        Section(
+            title: "Errors and retries",
+            text: """
+                A 4xx or 503 means that the request had no effect and never will. The exception is \
+                `request-in-flight`: an earlier attempt is still being processed. After a 503, retry after \
+                `Retry-After` seconds. A 504 `outcome-unknown` means that the request may have taken effect, or may \
+                do so later: retry with the same `Idempotency-Key`, or check `Location`. Treat a dropped connection \
+                like a 504.
+                """
+        ),
+        Section(
+            title: "Idempotency",
+            text: """
+                Choose a new `Idempotency-Key` of 1 to \(RequestKey.keyBytesLimit) bytes for each action, and reuse \
+                it for every retry. The request then takes effect once, and each retry gets the original response \
+                with `Idempotent-Replayed: true`. A key is scoped to the caller and the route, and is kept for at \
+                least 24 hours. Reusing it with a different body fails with `idempotency-key-reused`. Routes that \
+                move money require a key.
+                """
+        ),
+        Section(
+            title: "Versions",
+            text: """
+                A mutable resource has an `ETag`. An update must send it in `If-Match`, and fails with 428 if the \
+                header is missing or with 412 if the resource has changed. A read with `If-None-Match` returns 304 if \
+                the resource is unchanged.
+                """
+        ),
+        Section(
+            title: "Lists",
+            text: """
+                Lists are paginated: `{"items": […], "nextCursor": "…"}`. Pass `nextCursor` as `cursor` to get the \
+                next page, until it is null. `limit` is 1 to \(PageRequest.limits.upperBound) and defaults to \
+                \(PageRequest.usualLimit). A page with fewer items is not necessarily the last. Some lists and totals \
+                accept `at` and return the state as of that time.
+                """
+        ),
+        Section(
+            title: "Rate limits",
+            text: """
+                `RateLimit-Policy` gives a user's quota and its window in seconds, and `RateLimit` the remaining \
+                requests. Requests over the limit fail with 429 and `Retry-After`.
+                """
+        ),
+    ]
+}

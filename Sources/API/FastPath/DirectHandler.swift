@@ -1,0 +1,109 @@
+package import APIKit
+package import APIPlatform
+package import APIStore
+internal import NIOCore
+
+/// Validates fast-path requests and submits them to the store without creating a task. Used by ``DirectRequests``:
+///
+///     bytes ──▶ DirectRequest ──▶ store ──▶ DirectOutcome ──▶ bytes
+///                    └──────▶ DirectReceipt ──────┘
+///
+/// The handlers reuse the components of the middleware and the routes, so that validation, limits, headers, metrics and
+/// logs are the same on both paths. Any request that is not trivial is declined without side effects.
+package struct DirectHandler: Sendable {
+    package let keys: DirectKeyValueHandler
+    /// Nil on a node without donations.
+    package let gifts: DirectDonationHandler?
+    let positions: DirectPositionHandler?
+    package let responseWriter: DirectResponseWriter
+    let proxies: TrustedProxies
+    /// If set, donations and positions take the router path, and thus ``ConfigurationGate``, until it has read the
+    /// configuration.
+    private let follower: ConfigurationFollower?
+    /// While it is closed, all requests take the router path, and thus ``RestoreMiddleware``.
+    private let gate: RestoreGate?
+
+    package init(
+        keys: DirectKeyValueHandler,
+        gifts: DirectDonationHandler?,
+        positions: DirectPositionHandler?,
+        responseWriter: DirectResponseWriter,
+        proxies: TrustedProxies,
+        awaiting follower: ConfigurationFollower?,
+        gate: RestoreGate?
+    ) {
+        self.keys = keys
+        self.gifts = gifts
+        self.positions = positions
+        self.responseWriter = responseWriter
+        self.proxies = proxies
+        self.follower = follower
+        self.gate = gate
+    }
+
+    /// Starts handling a request. Returns nil, without side effects, if the router path must handle or reject it.
+    ///
+    /// - Parameter reply: Receives the outcome.
+    func begin(
+        _ request: DirectRequest,
+        of client: inout DirectClient,
+        _ reply: DirectReply
+    ) -> DirectReceipt? {
+        if gate?.isOpen == false { return nil }
+        return switch request.head.method {
+        case .get: keys.begin(request, of: &client, reply)
+        case .put:
+            keys.begin(request, of: &client, reply)
+                ?? (follower?.isLoaded == false ? nil : positions?.begin(request, of: &client, reply))
+        case .post: follower?.isLoaded == false ? nil : gifts?.begin(request, of: &client, reply)
+        case .other: nil
+        }
+    }
+}
+
+/// A completely received request whose headers are unambiguous.
+struct DirectRequest {
+    let head: PlainHead
+    /// The connection's buffer, starting at the request's first byte.
+    let bytes: ByteBuffer
+
+    /// Calls `body` with a range of the request's bytes.
+    func withBytes<Result>(_ range: Range<Int>, _ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        bytes.readableBytesUInt8Span.extracting(range).withUnsafeBytes(body)
+    }
+
+    func text(_ range: Range<Int>) -> String {
+        bytes.readableBytesUInt8Span.extracting(range).withUnsafeBufferPointer { String(decoding: $0, as: UTF8.self) }
+    }
+
+    var bodyRange: Range<Int> { head.end..<head.length }
+
+    var body: [UInt8] { withBytes(bodyRange) { Array($0) } }
+
+    /// Returns whether the bytes in `range` equal `text`.
+    func has(_ text: [UInt8], at range: Range<Int>) -> Bool {
+        range.count == text.count && withBytes(range) { $0.elementsEqual(text) }
+    }
+}
+
+/// Per-connection state that is reused across requests.
+struct DirectClient {
+    /// The most recent token, if it was verified.
+    private var token: VerifiedToken?
+    private var idGenerator = RequestIDGenerator()
+    var origin = DirectOrigin()
+
+    /// The `Authorization` value that the next request is likely to repeat, including the trailing CRLF.
+    var authorization: [UInt8] { token?.field ?? [] }
+
+    /// Returns the caller, or nil if authentication fails or would have to wait.
+    mutating func caller(_ request: DirectRequest, _ authentication: Authentication) -> Caller? {
+        if !request.head.isCallerKnown {
+            token = request.withBytes(request.head.authorization) { authentication.verified($0) }
+        }
+        return token.flatMap { authentication.known($0) }
+    }
+
+    /// Generates a request ID.
+    mutating func requestID() -> String { idGenerator.nextRequestID() }
+}

@@ -1,0 +1,51 @@
+internal import APIKit
+package import APIPlatform
+package import KVStore
+internal import NIOCore
+
+/// The state of a fast-path request that awaits its outcome.
+struct DirectReceipt {
+    /// The metrics series that records the response.
+    let series: RequestMetrics.Series
+    let requestID: String
+    let allowance: RateLimiter.Allowance
+    /// The start time, from ``WallClock/monotonicNanoseconds()``.
+    let start: UInt64
+    /// Memory reserved for the request body until the response is written.
+    let reservation: MemoryBudget.Reservation?
+    /// The requested key as it appeared in the path. Empty for a donation.
+    var encodedKey: [UInt8] = []
+}
+
+/// The result of a fast-path request.
+package enum DirectOutcome: Sendable {
+    /// The result of reading a key.
+    case read(Result<VersionedValue?, KeyValueError>)
+    /// The result of writing a key.
+    case written(Result<KeyVersion, KeyValueError>)
+    /// The result of a donation.
+    case given(Result<IdempotentResult, any Error>, Donations.Begun)
+    /// Success without a body.
+    case noContent
+}
+
+/// Delivers a request's outcome to its connection from any thread.
+struct DirectReply: Sendable {
+    private let connection: NIOLoopBound<DirectRequests>
+
+    init(_ connection: DirectRequests, on eventLoop: any EventLoop) {
+        self.connection = NIOLoopBound(connection, eventLoop: eventLoop)
+    }
+
+    /// Must be called exactly once.
+    func give(_ outcome: DirectOutcome) {
+        let eventLoop = connection.eventLoop
+        // Outcomes usually arrive in batches on the connection's event loop. One that arrives synchronously must be
+        // deferred until the request has been consumed.
+        if eventLoop.inEventLoop, !connection.value.isProcessing {
+            connection.value.answer(outcome)
+        } else {
+            eventLoop.execute { connection.value.answer(outcome) }
+        }
+    }
+}

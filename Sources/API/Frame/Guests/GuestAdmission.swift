@@ -1,0 +1,143 @@
+package import APIKit
+package import APIPlatform
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// Decides when a page runs as a guest user. Only ``APIContext/caller`` changes: the ``Visitor``, and so the page's frame,
+/// stays anonymous or the account's.
+package struct GuestAdmission: Sendable {
+    /// The hidden field of the partial `guest-fields`. Together with the attempt id it determines the visit.
+    ///
+    /// The attempt id alone would not do: a URL can set it, and it appears in paths.
+    package static let nonceField = "guest"
+
+    private let guests: GuestVisits
+    private let rate: RateLimiter
+
+    package init?(_ platform: Platform?, rate: RateLimiter) {
+        guard let platform else { return nil }
+        guests = platform.guests
+        self.rate = rate
+    }
+
+    // MARK: Pages of existing objects
+
+    /// Returns the caller as whom a page runs, if that is a guest user.
+    func caller(
+        for route: PageRoute,
+        _ request: Request,
+        _ context: APIContext,
+        _ sessions: PageSessions
+    ) async throws -> Caller? {
+        guard let access = route.guestAccess else { return nil }
+        let held = sessions.guestPasses(in: request)
+        let account = context.caller
+        guard case .object(let kind) = access else {
+            guard account == nil else { return nil }
+            let ofAddress = held.filter { $0.scope == .address }
+            let candidates =
+                switch access {
+                case .visit: held.filter { $0.scope == .visit }
+                case .filtered: ofAddress + held
+                default: ofAddress
+                }
+            return try await first(of: candidates, opening: nil).map(Caller.init)
+        }
+        guard let object = context.guestObject(kind) else { return nil }
+        var candidates = held.filter(\.mark.isConfirmed) + held.filter { !$0.mark.isConfirmed }
+        if let user = account?.user, account?.session != nil {
+            candidates = try await guests.services.database.snapshot().guestPasses(of: user) + candidates
+        }
+        return try await first(of: candidates, opening: object).map { account?.acting(with: $0) ?? Caller($0) }
+    }
+
+    private func first(of passes: [GuestPass], opening object: GuestObject?) async throws -> GuestPass? {
+        if passes.isEmpty { return nil }
+        let snapshot = try await guests.services.database.snapshot()
+        for pass in passes {
+            if let object, try await !snapshot.opens(pass, object) { continue }
+            if try await snapshot.isValid(pass) { return pass }
+        }
+        return nil
+    }
+
+    // MARK: Forms that begin a visit
+
+    /// Returns whether an anonymous visitor has submitted a form as a guest, and not with its button to sign in.
+    func isGuestForm(_ route: PageRoute, _ call: PageCall) -> Bool {
+        route.admitsGuests && call.visitor.caller == nil && call.visitor.sessionError == nil
+            && call.form.text(Self.nonceField) != nil && !call.form.isTicked("sign-in")
+            && guests.services.database.level >= .realMoney
+    }
+
+    /// Runs a form's handler as the guest whose name and address it holds.
+    ///
+    /// The caller does not outlive the handler. A rejected form is shown again to an anonymous visitor, because its page
+    /// lists what the signed-in user holds.
+    func submit(_ call: PageCall, to send: PageRoute.Handler, _ sessions: PageSessions) async throws -> PageReply {
+        let details = try call.read { form in
+            GuestVisits.Details(
+                name: form.required("name", tr("Your name"), .text(1...200)),
+                email: form.required("email", tr("Email"), .email),
+                language: PageLanguage.current
+            )
+        }
+        try rate.require(for: call)
+        let field = call.form.text(Self.nonceField) ?? ""
+        let nonce = field.utf8.count >= Form.nonceBytes ? Array("\(field) \(call.form.attempt)".utf8) : nil
+        let held = sessions.guestPasses(in: call.request)
+        let pass = try await RetryPolicy().run {
+            try await guests.begin(details, nonce: nonce, held: held)
+        }
+        var context = call.context
+        context.caller = Caller(pass)
+        var form = call.form
+        form.put("card", for: "source")
+        let asGuest = call.replacing(form, context: context)
+        return sessions.adding(pass, to: try await send(asGuest), call.request)
+    }
+}
+
+extension RateLimiter {
+    /// Counts a request against its client address.
+    package func require(for call: PageCall) throws(Problem) {
+        let allowance = take(ClientNetwork.name(of: call.address))
+        guard !allowance.isGranted else { return }
+        var problem = Problem.rateLimited(allowance)
+        problem.detail = trKey("Many people are using this site from your network.")
+        throw problem
+    }
+}
+
+extension PageRoute {
+    /// The same route, whose form also works with the partial `guest-fields` in place of an account.
+    package func admittingGuests() -> PageRoute {
+        var route = self
+        route.admitsGuests = true
+        return route
+    }
+}
+
+extension Form {
+    fileprivate static let nonceBytes = 16
+
+    /// The value of ``GuestAdmission/nonceField``.
+    package var guestNonce: String {
+        text(GuestAdmission.nonceField) ?? Base64.encodeForAddresses(SystemSecrets().random(Self.nonceBytes))
+    }
+}
+
+extension PageCall {
+    package func replacing(_ form: Form, context: APIContext? = nil) -> PageCall {
+        PageCall(request: request, context: context ?? self.context, visitor: visitor, form: form, query: query)
+    }
+
+    /// Whether the page runs as a guest user, who has no wallet and whose visitor may see only this page's object.
+    package var isGuest: Bool { context.caller?.guest != nil }
+
+    /// Returns the scope of the caller's idempotency keys for an operation.
+    package func scope(of endpoint: Endpoint) -> String {
+        endpoint.idempotencyScope + (context.caller?.guest?.mark.keyScope ?? "")
+    }
+}

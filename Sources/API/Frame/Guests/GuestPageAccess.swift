@@ -1,0 +1,26 @@
+package import APIPlatform
+
+/// What a guest needs to open a page. On a page that declares none, a guest is an anonymous visitor.
+package enum GuestPageAccess: Hashable, Sendable {
+    /// A pass that opens the object in the path.
+    case object(GuestObject.Kind)
+    /// The pass of the visit that is under way.
+    case visit
+    /// The pass of a sign-in link.
+    case address
+    /// Any pass. The page shows only what the pass opens.
+    case filtered
+}
+
+extension GuestObject {
+    /// The path of the page that shows it.
+    package var pagePath: String {
+        switch kind {
+        case .donation: "/me/gifts/\(id)"
+        case .recurringGift: "/me/recurring"
+        case .reservation: "/reservations/\(id)"
+        case .ticket: "/tickets/\(id)"
+        case .payment, .refund, .transaction: "/guest"
+        }
+    }
+}

@@ -1,0 +1,356 @@
+package import APIKit
+package import APIPlatform
+internal import HTTPTypes
+package import Hummingbird
+internal import KVStore
+internal import NIOCore
+
+/// Dispatches page requests: authenticates the visitor, checks form submissions, runs the handler and renders its
+/// reply.
+package struct PageDispatcher: Sendable {
+    private static let formBytesLimit = 64 << 10
+    /// The content security policy: same-origin resources only, and no inline scripts or styles.
+    private static let policy =
+        "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; "
+        + "manifest-src 'self'; base-uri 'none'; frame-ancestors 'none'"
+
+    /// The response headers of every page.
+    package static let headers: HTTPFields = [
+        .contentType: "text/html; charset=utf-8",
+        // Cached for the back button, so that a form keeps its attempt id; revalidated otherwise.
+        .cacheControl: "private, no-cache",
+        .pagePolicy: policy, .noSniff: "nosniff", .referrerPolicy: "same-origin",
+    ]
+
+    package let sessions: PageSessions
+    let inspector: any ClusterInspector
+    let bodies: RequestBodies
+    /// Shared with the API, so page and API requests count against the same limit.
+    let limit: UserRateLimit
+    private let guests: GuestAdmission?
+    /// Nil on a node without a platform.
+    private let platform: Platform?
+    private let pageHeaders: PageHeaders?
+
+    package init(
+        sessions: PageSessions,
+        inspector: any ClusterInspector,
+        bodies: RequestBodies,
+        limit: UserRateLimit,
+        guests: GuestAdmission?,
+        platform: Platform?
+    ) {
+        self.sessions = sessions
+        self.inspector = inspector
+        self.bodies = bodies
+        self.limit = limit
+        self.guests = guests
+        self.platform = platform
+        pageHeaders = platform.map(PageHeaders.init)
+    }
+
+    // MARK: Pages
+
+    /// Handles a page request. Never throws: errors are rendered as pages.
+    package func respond(to route: PageRoute, _ request: Request, _ context: APIContext) async -> Response {
+        await PageScope(site: site, entries: route.menuEntries).bind {
+            let visitor = await sessions.visitor(of: request)
+            guard PageLanguage.isTranslated(route, for: visitor.caller) else {
+                return await dispatch(route, request, context, visitor)
+            }
+            return await translating(request) { await dispatch(route, request, context, visitor) }
+        }
+    }
+
+    private var site: SiteIdentity {
+        get async { await platform?.siteIdentity() ?? .unnamed }
+    }
+
+    /// Renders a response in the visitor's language, and remembers a language that the URL names.
+    private func translating(_ request: Request, _ render: () async -> Response) async -> Response {
+        var response = await PageLanguage.$current.withValue(PageLanguage.of(request)) {
+            await PageLanguage.$isNegotiated.withValue(true) { await render() }
+        }
+        response.headers.append(HTTPField(name: .vary, value: "Accept-Language, Cookie"))
+        if let language = PageLanguage.switched(in: request) {
+            let cookie = PageLanguage.cookie(language, isSecure: sessions.isSecure)
+            response.headers.append(HTTPField(name: .setCookie, value: cookie))
+        }
+        return response
+    }
+
+    private func dispatch(
+        _ route: PageRoute,
+        _ request: Request,
+        _ context: APIContext,
+        _ visitor: Visitor
+    ) async -> Response {
+        var context = context
+        context.caller = visitor.caller
+        do {
+            if let guest = try await guests?.caller(for: route, request, context, sessions) { context.caller = guest }
+            if let caller = context.caller {
+                let allowance = limit.take(caller, request)
+                guard allowance.isGranted else { throw Problem.rateLimited(allowance) }
+            }
+            let query = URLText.fields(request.uri.query ?? "")
+            if request.isRead {
+                let suggested = query.filter { field in route.kept.contains { Form.name(field.key, isLike: $0) } }
+                var call = PageCall(
+                    request: request,
+                    context: context,
+                    visitor: visitor,
+                    form: Form(for: visitor, suggested),
+                    query: query
+                )
+                call.form.fileBytesLimit = route.attachments?.bytesLimit
+                FormDraft(names: route.drafted, request: request, isSecure: sessions.isSecure).restore(&call.form)
+                guard let show = route.show else { throw Problem.notFound() }
+                if let other = try signInRedirect(route.access, call) { return await response(other, call) }
+                if let platform { try await PageScope.enterPath(of: call, platform) }
+                return await response(try await show(call), call)
+            }
+            return try await handleSubmission(route, request, context, visitor, query)
+        } catch {
+            return await problem(error, request, context, visitor)
+        }
+    }
+
+    /// Handles a form submission.
+    private func handleSubmission(
+        _ route: PageRoute,
+        _ request: Request,
+        _ context: APIContext,
+        _ visitor: Visitor,
+        _ query: [String: String]
+    ) async throws -> Response {
+        guard !PageSessions.isCrossSite(request) else { throw Problem.crossSiteForm }
+        guard let send = route.send else { throw Problem.methodNotAllowed(allowed: [.get, .head]) }
+        // Files are read only for a visitor who is signed in.
+        if route.multipartBytesLimit != nil, request.mediaType == "multipart/form-data", visitor.caller == nil {
+            if let sessionError = visitor.sessionError { throw sessionError }
+            let call = PageCall(
+                request: request,
+                context: context,
+                visitor: visitor,
+                form: Form(for: visitor),
+                query: query
+            )
+            return await response(.redirect("/sign-in?next=" + URLText.encoded(request.uri.path)), call)
+        }
+        let multipart = try await readFiles(route, request)
+        defer { withExtendedLifetime(multipart) {} }
+        var fields = multipart?.form.fields ?? [:]
+        if multipart == nil {
+            let held = try await bodies.read(request, limitBytes: Self.formBytesLimit)
+            fields = URLText.fields(String(buffer: held.buffer))
+        }
+        var call = PageCall(
+            request: request,
+            context: context,
+            visitor: visitor,
+            form: Form(for: visitor, fields),
+            query: query
+        )
+        call.form.fileBytesLimit = route.attachments?.bytesLimit
+        if route.uploadBytesLimit != nil { call.uploads = multipart?.form.files ?? [] }
+        let guests = guests?.isGuestForm(route, call) == true ? guests : nil
+        let draft = FormDraft(names: route.drafted, request: request, isSecure: sessions.isSecure)
+        draft.identify(&call.form)
+        let kept = route.kept.filter { !route.drafted.contains($0) }
+        if guests == nil, let other = try signInRedirect(route.sending, call, keeping: kept) {
+            return draft.saving(call.form, in: await response(other, call))
+        }
+        if let platform { try await PageScope.enterPath(of: call, platform) }
+        do {
+            // The CSRF token is not this session's, as after signing in since the page was opened.
+            guard visitor.caller == nil || call.form.hasValidToken else {
+                let form = call.form.renewed().withNotice(tr("Please check the form and send it again"))
+                throw FormRejection(form: form, status: 403)
+            }
+            if let attachments = route.attachments, let files = multipart?.form.files, !files.isEmpty {
+                try await call.store(files, in: attachments)
+            }
+            let reply =
+                if let guests { try await guests.submit(call, to: send, sessions) } else { try await send(call) }
+            return draft.saving(call.form, in: await response(reply, call))
+        } catch {
+            let refusal: FormRejection
+            if let known = error as? FormRejection {
+                refusal = known
+            } else {
+                guard route.show != nil, let definite = FormRejection(Problem.of(error), of: call.form) else {
+                    throw error
+                }
+                refusal = definite
+            }
+            guard let show = route.show else { throw Problem.crossSiteForm }
+            call.form = refusal.form
+            var reply = try await show(call)
+            if case .content(var content) = reply.kind {
+                content.status = .init(code: refusal.status)
+                reply.kind = .content(content)
+                reply.headers[.retryAfter] = refusal.retryAfter
+            }
+            return await response(reply, call)
+        }
+    }
+
+    /// Returns a redirect to the sign-in page if the visitor must sign in first, or nil if access is granted.
+    private func signInRedirect(
+        _ access: PageRoute.Access,
+        _ call: PageCall,
+        keeping kept: [String] = []
+    ) throws(Problem) -> PageReply? {
+        if case .everybody = access { return nil }
+        if let sessionError = call.visitor.sessionError { throw sessionError }
+        guard let caller = call.context.caller else {
+            if let page = CheckoutReturn.page(for: call) { return page }
+            if call.request.uri.path.hasPrefix("/guest/") || sessions.needsSignInLink(call.request) {
+                return .redirect("/guest")
+            }
+            var returnPath = call.request.isRead ? call.request.uri.description : call.request.uri.path
+            let fields = call.form.query(kept)
+            if !call.request.isRead, !fields.isEmpty { returnPath += "?" + fields }
+            return .redirect("/sign-in?next=" + URLText.encoded(returnPath))
+        }
+        if case .admins = access, caller.role != .admin { throw .forbidden }
+        return nil
+    }
+
+    // MARK: Problems
+
+    /// Renders an error as a page.
+    func problem(_ error: any Error, _ request: Request, _ context: APIContext) async -> Response {
+        await translating(request) { await problem(error, request, context, sessions.visitor(of: request)) }
+    }
+
+    private func problem(
+        _ error: any Error,
+        _ request: Request,
+        _ context: APIContext,
+        _ visitor: Visitor
+    ) async -> Response {
+        let problem = Problem.of(error)
+        problem.log(because: error, to: context.logger, requestID: context.requestID)
+        let view = ProblemView(problem, request, requestID: context.requestID)
+        var content = PageContent(template: "problem", view: view, title: view.headline, status: problem.status)
+        if problem.isTransient, request.isRead { content.refreshSeconds = 3 }
+        let call = PageCall(
+            request: request,
+            context: context,
+            visitor: visitor,
+            form: Form(for: visitor),
+            query: [:]
+        )
+        // A new scope, so that a refusal shows nothing of what the handler has read.
+        var response = await PageScope(site: site).bind {
+            await self.response(PageReply(kind: .content(content)), call)
+        }
+        for name in [HTTPField.Name.retryAfter, .allow] { response.headers[name] = problem.headers[name] }
+        response.headers[.cacheControl] = "no-store"
+        return response
+    }
+
+    // MARK: Rendering
+
+    private func response(_ reply: PageReply, _ call: PageCall) async -> Response {
+        var response: Response
+        switch reply.kind {
+        case .content(let content): response = await page(content, call)
+        case .redirect(let address):
+            response = Response(status: .seeOther, headers: [.location: address, .cacheControl: "no-store"])
+        case .feed(let feed):
+            // The body is written after this task-local state has ended.
+            let (scope, language) = (PageScope.current, PageLanguage.current)
+            let scoped = feed.running { body in
+                try await PageLanguage.$current.withValue(language) { try await scope.bind(body) }
+            }
+            response = scoped.ending(with: call.visitor.caller, sessions.sessions.authentication).response(
+                ReplyContext(request: call.request, budget: bodies.budget, close: call.context.closeConnection)
+            )
+        case .other(let other): response = other
+        }
+        for field in reply.headers { response.headers[field.name] = field.value }
+        let change = if case .keep = reply.cookie { call.visitor.cookie } else { reply.cookie }
+        if let cookie = sessions.header(change) { response.headers.append(HTTPField(name: .setCookie, value: cookie)) }
+        return response
+    }
+
+    private func page(_ content: PageContent, _ call: PageCall) async -> Response {
+        let returnPath = call.request.isRead ? call.request.uri.description : call.request.uri.path
+        let scope = PageScope.current
+        var frame = PageFrame(
+            title: content.title,
+            about: content.about,
+            address: call.request.uri.path,
+            style: content.style,
+            feed: content.feed,
+            assets: PageAssets.root,
+            form: content.form ?? call.form,
+            viewer: call.visitor.caller.map { .init(name: call.visitor.name, isAdmin: $0.role == .admin) },
+            signIn: returnPath.hasPrefix("/sign-") || returnPath == "/"
+                ? "/sign-in" : "/sign-in?next=" + URLText.encoded(returnPath),
+            brand: PageBrand(scope.site, host: scope.host),
+            template: content.template,
+            page: content.view,
+            preview: content.preview,
+            isTestMode: await platform?.payments.ledger.lastKnownMode == .test,
+            scope: PageFrame.Scope(scope),
+            languages: PageLanguage.isNegotiated && call.request.isRead ? LanguageLink.all(for: call.request) : []
+        )
+        if let platform, let pageHeaders {
+            let context = MenuContext(platform: platform, actor: try? call.actor(), site: scope.site, scope: scope)
+            async let navigation = PageNavigation.make(context, call)
+            let mayRead = await inspector.report().isAvailable && content.status.code < 500
+            frame.header = await pageHeaders.header(for: call.visitor.caller, on: scope.site, mayRead: mayRead)
+            if !call.isSignedIn, sessions.guestPasses(in: call.request).contains(where: { $0.scope == .address }) {
+                frame.header.workspace = MenuLink(address: "/me/gifts", text: tr("Your page"))
+            }
+            frame.navigation = await navigation
+        }
+        var headers = Self.headers
+        headers[.contentLanguage] = frame.language
+        if let seconds = content.refreshSeconds { headers[.refresh] = "\(seconds)" }
+        if let url = content.forwardURL { headers[.refresh] = "0; url=\(url)" }
+        let text = frame.text
+        content.didRender?(text, headers)
+        return Response(status: content.status, headers: headers, body: .init(byteBuffer: text))
+    }
+}
+
+/// Renders errors, such as an unknown path, as pages for browsers. Other clients' errors are left to
+/// ``ProblemMiddleware``.
+package struct ErrorPageMiddleware: RouterMiddleware {
+    package typealias Context = APIContext
+
+    let dispatcher: PageDispatcher
+
+    package init(dispatcher: PageDispatcher) {
+        self.dispatcher = dispatcher
+    }
+
+    package func handle(
+        _ request: Request,
+        context: APIContext,
+        next: NextResponder
+    ) async throws -> Response {
+        do {
+            return try await next(request, context)
+        } catch  where Self.wantsHTML(request) {
+            return await dispatcher.problem(error, request, context)
+        }
+    }
+
+    /// Returns whether to respond with HTML. API routes respond with JSON even to browsers, except for the unsubscribe
+    /// links in emails.
+    private static func wantsHTML(_ request: Request) -> Bool {
+        guard request.headers[.accept]?.contains("text/html") == true else { return false }
+        return !request.uri.path.hasPrefix("/v1/") || request.uri.path.hasPrefix("/v1/unsubscribe/")
+    }
+}
+
+extension HTTPField.Name {
+    package static let referrerPolicy = HTTPField.Name("Referrer-Policy") ?? .server
+    fileprivate static let refresh = HTTPField.Name("Refresh") ?? .server
+}

@@ -1,0 +1,179 @@
+package import APIKit
+package import APIPlatform
+internal import HTTPTypes
+internal import Hummingbird
+
+/// A route that serves a web page. A page consists of a template in its capability's `Templates` folder, and a route that
+/// declares its access level and supplies the template's data:
+///
+///     struct PledgePages: PageGroup {
+///         private let pledges: Pledges
+///
+///         init?(_ services: PageServices) {
+///             guard let platform = services.platform else { return nil }
+///             pledges = platform.pledges
+///         }
+///
+///         var routes: [PageRoute] {
+///             [
+///                 PageRoute("/pledges/{pledge}", for: .users, show: show) { call in
+///                     let change = try call.read(PledgeChange.read)
+///                     try await pledges.change(call.id("pledge"), change, by: call.user())
+///                     return .redirect("/me")
+///                 }
+///             ]
+///         }
+///
+///         private struct View { let amount: String }
+///
+///         @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+///             let pledge = try await pledges.pledge(call.id("pledge"), of: call.user())
+///             var form = call.form
+///             form.suggest(pledge.note, for: "note")
+///             return .page("pledge", View(amount: MoneyText.short(pledge.money)), title: "Your pledge", form: form)
+///         }
+///     }
+///
+/// Then list the group in its target's ``PageFeature``. Conventions:
+///
+/// - **Forms** are written `<form method="post">{{>secrets}}…`. They need no script and post to their page's URL. Reply
+///   with `.redirect` after a change, so that a reload does not repeat it.
+/// - **Idempotency.** Every request that moves money or stock must use ``PageCall/key(for:_:)``, which is derived from
+///   the form's attempt id. A double click, a reload and the back button all resend the same id.
+/// - **Validation errors** appear next to their fields, and the input is preserved. `call.read` throws if a field
+///   breaks its rule; a service's rejection appears above the fields. `show` then runs again, with ``PageCall/form`` as
+///   submitted.
+/// - **Navigation** is drawn by the layout. A ``MenuEntry`` lists the page in a menu.
+/// - **Sign-in.** A visitor who must sign in first returns to the page, with the fields listed in `keeping`.
+/// - **Texts** for donors and guests are marked for translation: `[[…]]` in templates, `tr("…")` in Swift.
+/// - **Other errors** are rendered as error pages. Handlers throw the same errors as API routes.
+package struct PageRoute: Sendable {
+    package typealias Handler = @Sendable (PageCall) async throws -> PageReply
+
+    /// The access level of a page.
+    package enum Access: Sendable {
+        case everybody
+        /// Signed-in visitors.
+        case users
+        case admins
+    }
+
+    /// The router's path pattern, such as `/causes/{event}`.
+    package let path: String
+    let access: Access
+    /// The pass with which a guest counts as a user. If nil, a guest is an anonymous visitor.
+    let guestAccess: GuestPageAccess?
+    /// The access level for submitting the form.
+    let sending: Access
+    /// The fields that are preserved across sign-in.
+    let kept: [String]
+    /// See ``drafting(_:)``.
+    var drafted: [String] = []
+    /// The GET handler; nil if the route only receives forms from other pages.
+    package let show: Handler?
+    /// The POST handler; nil if the page has no form.
+    package let send: Handler?
+    /// Stores the form's files; nil if the form has none. See ``acceptingFiles(_:)``.
+    var attachments: Attachments?
+    /// See ``admittingGuests()``.
+    var admitsGuests = false
+    /// The size limit of a form whose files go to the handler. See ``acceptingUpload(bytesLimit:)``.
+    var uploadBytesLimit: Int?
+    /// Whether the page follows the visitor's language.
+    private(set) var isTranslated: Bool
+    /// The entries under which the page is shown.
+    let menuEntries: [MenuEntry]
+
+    /// The same route, always in English. Most such routes need only their path; see ``PageLanguage``.
+    package var inEnglish: PageRoute {
+        var route = self
+        route.isTranslated = false
+        return route
+    }
+
+    /// Creates a page route.
+    ///
+    /// - Parameters:
+    ///   - sending: The access level for submitting the form; nil means the same as `access`.
+    ///   - kept: The fields to preserve across sign-in. They travel in the URL, so never list a secret. A URL that
+    ///     contains them prefills the form.
+    ///   - show: Renders the page.
+    ///   - send: Handles the form; nil if the page has none.
+    package init(
+        _ path: String,
+        for access: Access = .everybody,
+        guests: GuestPageAccess? = nil,
+        sending: Access? = nil,
+        keeping kept: [String] = [],
+        show: @escaping Handler,
+        send: Handler? = nil
+    ) {
+        self.path = path
+        self.access = access
+        guestAccess = guests
+        self.sending = sending ?? access
+        self.kept = kept
+        self.show = show
+        self.send = send
+        isTranslated = PageLanguage.isTranslated(path)
+        menuEntries = MenuEntry.covering(path)
+    }
+
+    /// Creates a POST-only route for a form or button on another page.
+    ///
+    /// - Parameter send: Handles the form. Its errors are rendered as error pages.
+    package init(
+        sendingTo path: String,
+        for access: Access = .users,
+        guests: GuestPageAccess? = nil,
+        _ send: @escaping Handler
+    ) {
+        self.path = path
+        self.access = access
+        guestAccess = guests
+        sending = access
+        kept = []
+        show = nil
+        self.send = send
+        isTranslated = PageLanguage.isTranslated(path)
+        menuEntries = MenuEntry.covering(path)
+    }
+}
+
+/// Pages of one kind. A target lists its groups in ``PageFeature/pageGroups``.
+package protocol PageGroup: Sendable {
+    /// Returns nil if the node lacks a service that the group needs.
+    init?(_ services: PageServices)
+
+    var routes: [PageRoute] { get }
+}
+
+/// The pages' dependencies: the same services that the API routes use.
+package final class PageServices: Sendable {
+    package let api: APIServices
+    /// The API's route groups, for their set-up checks.
+    package let groups: [any RouteGroup]
+    package let sessions: PageSessions
+    package let inspector: any ClusterInspector
+    package let operations: any ClusterOperator
+    package let bodies: RequestBodies
+
+    package init(
+        api: APIServices,
+        groups: [any RouteGroup],
+        sessions: PageSessions,
+        inspector: any ClusterInspector,
+        operations: any ClusterOperator,
+        bodies: RequestBodies
+    ) {
+        self.api = api
+        self.groups = groups
+        self.sessions = sessions
+        self.inspector = inspector
+        self.operations = operations
+        self.bodies = bodies
+    }
+
+    package var users: UserAccounts? { api.users }
+    package var platform: Platform? { api.platform }
+}

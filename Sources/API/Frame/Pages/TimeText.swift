@@ -1,0 +1,102 @@
+package import APIPlatform
+
+/// Formats times for display. An event's times use its time zone. Others use that of the ``PageScope``, and
+/// `page.js` converts them to the browser's zone.
+package enum TimeText {
+    /// The date and time components of an instant in a time zone. Its texts are in the page's language.
+    package struct Parts: Hashable, Sendable {
+        package let date: CalendarDate
+        package let hour: Int
+        package let minute: Int
+
+        package init(date: CalendarDate, hour: Int, minute: Int) {
+            self.date = date
+            self.hour = hour
+            self.minute = minute
+        }
+
+        private var weekdayIndex: Int { ((date.daysSince1970 + 3) % 7 + 7) % 7 }
+
+        var weekday: String { DateNames.current.weekdays[weekdayIndex] }
+        package var shortWeekday: String { DateNames.current.shortWeekdays[weekdayIndex] }
+        package var month: String { DateNames.current.months[date.month - 1] }
+        package var shortMonth: String { DateNames.current.shortMonths[date.month - 1] }
+
+        /// For example `7 pm`, `8.30 pm` or `noon`; `20:30` in the other languages.
+        package var time: String {
+            let minutes = (minute < 10 ? "0" : "") + "\(minute)"
+            switch PageLanguage.current {
+            case .english:
+                if minute == 0, hour == 0 || hour == 12 { return hour == 0 ? "midnight" : "noon" }
+                return "\((hour + 11) % 12 + 1)" + (minute == 0 ? "" : "." + minutes) + (hour < 12 ? " am" : " pm")
+            case .german: return "\(hour):\(minutes) Uhr"
+            case .spanish: return "\(hour):\(minutes)"
+            case .french: return "\(hour)\u{A0}h" + (minute == 0 ? "" : "\u{A0}" + minutes)
+            }
+        }
+
+        /// For example `12 June 2027`.
+        package var fullDate: String {
+            dayAndMonth + (PageLanguage.current == .spanish ? " de " : " ") + "\(date.year)"
+        }
+
+        /// Formats the date as `12 June`, adding the year if it is not the current one.
+        package func day(now: Parts) -> String { date.year == now.date.year ? dayAndMonth : fullDate }
+
+        /// Formats the date as `Saturday 12 June`, adding the year if it is not the current one.
+        func weekdayAndDay(now: Parts) -> String {
+            weekday + ([.german, .spanish].contains(PageLanguage.current) ? ", " : " ") + day(now: now)
+        }
+
+        private var dayAndMonth: String {
+            switch PageLanguage.current {
+            case .english: "\(date.day) \(month)"
+            case .german: "\(date.day). \(month)"
+            case .spanish: "\(date.day) de \(month)"
+            case .french: "\(date.day)\(date.day == 1 ? "er" : "") \(month)"
+            }
+        }
+    }
+
+    /// - Parameter zone: An IANA time zone name; nil for UTC.
+    package static func parts(_ instant: Instant, in zone: String? = PageScope.current.timeZone) -> Parts {
+        let seconds = Int(instant.milliseconds / 1_000)
+        let local = seconds + Int(TimeZoneRules(storedOrUTC: zone).offsetSeconds(at: Int64(seconds)))
+        let day = local >= 0 ? local / 86_400 : -1
+        let rest = local - day * 86_400
+        return Parts(date: CalendarDate(daysSince1970: day), hour: rest / 3_600, minute: rest / 60 % 60)
+    }
+
+    /// Returns a zone's label, such as `Berlin time` or `UTC−5`.
+    package static func zone(_ name: String?) -> String {
+        let zone = NamedTimeZone(storedOrUTC: name)
+        return zone.city.map { tr("\($0) time") } ?? zone.label
+    }
+
+    /// Formats a range as `Saturday 12 June, 7 pm to 11 pm`. An end before 6 am in the same night omits the second
+    /// date: `9 pm to 2 am`.
+    package static func span(_ start: Instant, _ end: Instant?, in zone: String?, now: Instant) -> String {
+        let (first, now) = (parts(start, in: zone), parts(now, in: zone))
+        let text = "\(first.weekdayAndDay(now: now)), \(first.time)"
+        guard let end, end > start else { return text }
+        let last = parts(end, in: zone)
+        let isSameNight = last.hour < 6 && end.milliseconds - start.milliseconds < 86_400_000
+        let until = last.date == first.date || isSameNight ? last.time : "\(last.weekdayAndDay(now: now)), \(last.time)"
+        return tr("\(text) to \(until)")
+    }
+}
+
+/// A timestamp for the partial `{{>moment}}`.
+package struct Moment: Sendable {
+    /// RFC 3339, for `page.js`.
+    let exact: String
+    /// For example `8 June, 3.41 pm Berlin time`.
+    let text: String
+
+    package init(_ instant: Instant, now: Instant) {
+        exact = instant.description
+        let zone = PageScope.current.timeZone
+        let parts = TimeText.parts(instant, in: zone)
+        text = "\(parts.day(now: TimeText.parts(now, in: zone))), \(parts.time) \(TimeText.zone(zone))"
+    }
+}

@@ -1,0 +1,129 @@
+package import APIPlatform
+package import PDF
+
+extension [Receipt] {
+    /// Lays out one or more receipts or statements as one file. Each begins on a new page.
+    ///
+    /// - Parameter size: Nil for the usual size of the currency.
+    package func document(in language: Language, size: PaperSize?, _ platform: Platform) async throws -> Document {
+        let size = size ?? last?.lines.last.map { PaperSize(defaultFor: $0.money.currency) } ?? .a4
+        var documents: [Document] = []
+        for receipt in self {
+            let letterhead = try await platform.letterheads.printable(receipt.issuer)
+            documents.append(receipt.document(in: language, size, on: letterhead))
+        }
+        var file = documents[0]
+        // A file has one footer, which must not name one issuer below the page of another.
+        if contains(where: { $0.issuer.heading != self[0].issuer.heading }) {
+            file.foot = DocumentText(written: platform.site)
+        }
+        file.parts = documents.flatMap(\.parts)
+        return file
+    }
+}
+
+extension Receipt {
+    /// A draft, which is in no register, is numbered by its payment.
+    package var printedNumber: String { number?.description ?? "\(subject)" }
+
+    package var fileName: String { period.map { "gifts-\($0.year)" } ?? "receipt-\(printedNumber)" }
+
+    /// A tax receipt may be valid only in some languages.
+    func language(for wanted: Language) -> DocumentLanguage {
+        let allowed = taxForm?.languages ?? [wanted]
+        return DocumentLanguage(allowed.contains(wanted) ? wanted : allowed[0])
+    }
+
+    fileprivate func document(in wanted: Language, _ size: PaperSize, on letterhead: DocumentLetterhead) -> Document {
+        let language = language(for: wanted)
+        if let period { return statement(period, on: letterhead).document(in: language, size) }
+        return receipt(in: language, on: letterhead).document(in: language, size)
+    }
+
+    func receipt(in language: DocumentLanguage, on letterhead: DocumentLetterhead) -> GiftReceipt {
+        let first = lines[0]
+        var receipt = GiftReceipt(
+            letterhead: letterhead,
+            number: printedNumber,
+            donor: recipient.name,
+            givenAt: paidAt.map { Int64($0.milliseconds) } ?? first.date.midnight,
+            source: first.method == "wallet" ? .wallet : .card,
+            total: Amount(sum(\.money.amount)),
+            returned: Amount(sum(\.returned)),
+            shares: lines.map { $0.share(of: issuer.name) }
+        )
+        (receipt.dedication, receipt.timeZone, receipt.donorAddress) = (dedication, issuer.timeZone, recipient.address)
+        (receipt.marks, receipt.terms) = (marks, terms(in: language))
+        receipt.benefit = first.benefit.map { ($0, Amount(sum(\.valueReceived))) }
+        receipt.charge = charge.map { Amount(Money($0, first.money.currency)) }
+        let methods: [String: OfflinePaymentMethod] = ["cash": .cash, "cheque": .cheque, "transfer": .transfer]
+        if kind == .offlineGift { receipt.offlineMethod = methods[first.method] ?? .other }
+        return receipt
+    }
+
+    private func terms(in language: DocumentLanguage) -> ReceiptTerms {
+        var terms = ReceiptTerms()
+        guard let settings else { return terms }
+        terms.isDisclaimed = settings.country != nil && taxForm == nil
+        if let form = taxForm {
+            let eligible = form.amountGuard + Amount(sum(\.eligible)).text(in: language) + form.amountGuard
+            terms.title = form.title
+            terms.facts = form.labels.compactMap { field, label in settings.values[field].map { (label, $0) } }
+            terms.facts += form.constants + [(form.eligibleLabel, eligible)]
+            terms.notes = [kind == .tickets ? form.benefitNote : nil, form.note].compactMap(\.self)
+        } else if settings.country?.form != nil {
+            // The organization's text and signature were written for tax receipts.
+            return terms
+        }
+        terms.notes += [settings.values[.legalText]].compactMap(\.self)
+        terms.signatory = settings.values[.signatory]
+        return terms
+    }
+
+    private func statement(_ period: StatementPeriod, on letterhead: DocumentLetterhead) -> GiftStatement {
+        let entries = lines.map { line in
+            let returned = Amount(Money(line.returned, line.money.currency))
+            return GiftStatement.Entry(givenAt: line.date.midnight, share: line.share(of: nil), returned: returned)
+        }
+        var statement = GiftStatement(
+            letterhead: letterhead,
+            donor: recipient.name,
+            year: period.year,
+            entries: entries
+        )
+        statement.donorAddress = recipient.address
+        (statement.number, statement.marks) = (number?.description, marks)
+        statement.period = GiftStatement.Period(
+            label: period.label,
+            first: period.first.midnight,
+            last: period.last.midnight,
+            zone: issuer.timeZone.map { NamedTimeZone(storedOrUTC: $0).label }
+        )
+        return statement
+    }
+
+    /// The lines of a receipt have one currency, unlike those of a statement.
+    package func sum(_ amount: (ReceiptLine) -> Int64) -> Money {
+        Money(lines.reduce(0) { $0 + amount($1) }, lines[0].money.currency)
+    }
+
+    private var marks: RegisterMarks {
+        var marks = RegisterMarks()
+        marks.issuedAt = issuedAt.map { Int64($0.milliseconds) }
+        marks.cancelledAt = cancelledAt.map { Int64($0.milliseconds) }
+        marks.timeZone = issuer.timeZone
+        (marks.replaces, marks.replacedBy) = (replaces.map(\.description), replacedBy?.description)
+        return marks
+    }
+}
+
+extension ReceiptLine {
+    fileprivate func share(of organization: String?) -> GiftReceipt.Share {
+        GiftReceipt.Share(cause: cause, organization: organization, transaction: "\(gift)", amount: Amount(money))
+    }
+}
+
+extension CalendarDate {
+    /// The date is local already, and documents print such times in UTC.
+    var midnight: Int64 { Int64(daysSince1970) * 86_400_000 }
+}

@@ -1,0 +1,11 @@
+package import APIPlatform
+
+/// A capability whose requests make donations, but respond with a resource of their own.
+package protocol DonationOutcomeProvider: Capability {
+    /// The response to the request that made `donation`, or nil if another capability made it.
+    static func response(
+        for donation: Donation,
+        requestedBy user: UserID,
+        _ platform: Platform
+    ) async throws -> RecordedResponse?
+}

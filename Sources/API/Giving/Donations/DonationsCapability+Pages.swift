@@ -1,0 +1,16 @@
+internal import APIFrame
+internal import APIPlatform
+
+extension DonationsCapability: PageProvider {
+    static let menuEntries: [MenuEntry] = [
+        MenuEntry(trKey("Gifts"), "/me/gifts", in: .account, rank: 20),
+        MenuEntry("Gifts", "/organize/{event}/gifts", in: .event, rank: 10),
+        MenuEntry("Matching", "/organize/{event}/matching", in: .event, rank: 20),
+    ]
+}
+
+extension DonationsCapability: NoticeLinkProvider {
+    static func link(to subject: NoticeSubject, kind: String) -> String? {
+        subject.type == "donation" ? "/me/gifts/\(subject.id)" : nil
+    }
+}

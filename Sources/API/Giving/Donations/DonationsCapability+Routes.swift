@@ -1,0 +1,5 @@
+package import APIPlatform
+
+extension DonationsCapability: RouteProvider {
+    package static let routeGroups: [any RouteGroup.Type] = [DonationRoutes.self, PledgeRoutes.self, PDFRoutes.self]
+}

@@ -1,0 +1,19 @@
+internal import APIFrame
+internal import APIPlatform
+
+/// The row above a cause's latest gifts that names recent donors who asked for it. They agreed to show their name, not
+/// their amount, so the names are not next to the gifts.
+struct DonorThanks: Sendable {
+    static let giftsRead = 12
+
+    let names: String
+
+    /// Returns the row's HTML, or nothing if there is nobody to name.
+    static func row(of gifts: [ReceivedGift]) -> String {
+        let names = Set(gifts.compactMap(\.publicName)).sorted()
+        if names.isEmpty { return "" }
+        // Isolated, so that a name written from right to left does not reorder the others.
+        let text = names.map { "\u{2068}" + $0 + "\u{2069}" }.joined(separator: ", ")
+        return PageTemplates.render("donor-thanks", Self(names: text))
+    }
+}

@@ -1,0 +1,51 @@
+package import APIFrame
+internal import APIKit
+package import APIPlatform
+package import KVStore
+
+/// The declaration on the gift form, for the partial `gift-aid-fields`.
+package struct GiftAidFields: Sendable {
+    static let name = "giftAid"
+
+    let single: String
+    let enduring: String
+    let liability = GiftAidWording.liability
+    package let isDeclared: Bool
+
+    package init(charity: String, _ form: Form) {
+        single = GiftAidWording.request(.gift, to: charity)
+        enduring = GiftAidWording.request(.all, to: charity)
+        isDeclared = form.text(Self.name) != nil
+    }
+
+    /// Returns the name for a declaration, or nil if the event's form offers none.
+    package static func charity(of event: Event, in snapshot: Snapshot) async throws -> String? {
+        guard event.currency == GiftAidChoice.currency, let id = event.namedOrganization else { return nil }
+        return try await snapshot.offersGiftAid(id) ? snapshot.charity(id).legalName : nil
+    }
+
+    /// Returns nil if the donor declares nothing.
+    package static func read(from form: inout Form, for event: Event) -> TaxDetails? {
+        guard event.currency == GiftAidChoice.currency,
+            let scope = form.optional(name, "Gift Aid", .choice(GiftAidChoice.Scope.self))
+        else { return nil }
+        if form.isTicked("anonymous") {
+            form.refuse("anonymous", tr("Hide my name"), tr("Gift Aid shows your name to the organizer."))
+        }
+        var details = readDonor(from: &form)
+        details.giftAid = GiftAidChoice(event: event.id, scope: scope)
+        return details
+    }
+
+    /// Reads a name and home address that HMRC accepts.
+    package static func readDonor(from form: inout Form) -> TaxDetails {
+        let earlier = form.faults.count
+        let details = TaxDetails.readFields(of: &form)
+        guard form.faults.count == earlier else { return details }
+        for part in details.nonLatinParts { form.refuse(part, "Gift Aid", tr("Please use Latin letters.")) }
+        if !details.isLocatable {
+            form.refuse("postalCode", tr("Postal code"), tr("Please enter a full UK postcode, or another country."))
+        }
+        return details
+    }
+}

@@ -1,0 +1,25 @@
+internal import APIFrame
+internal import APIPlatform
+
+/// What sponsors have matched and still match, for the template `matching`.
+struct MatchingView: Sendable {
+    /// What sponsors still have to pay, or nil. Their payments are part of the total.
+    let matched: String?
+    let offer: Offer?
+
+    struct Offer: Sendable {
+        let sponsor: String
+        let remaining: String
+    }
+
+    /// - Parameter isOpen: Whether the cause takes gifts. If not, no pledge is offered.
+    init(_ totals: Causes.Totals, isOpen: Bool = true) {
+        let currency = totals.raised.currency
+        let due = totals.pledges.reduce(0) { $0 + $1.due }
+        matched = due > 0 ? MoneyText.short(Money(due, currency)) : nil
+        let available = isOpen ? totals.pledges.filter(\.isAvailable) : []
+        let remaining = MoneyText.short(Money(available.reduce(0) { $0 + $1.remaining }, currency))
+        let sponsors = available.map(\.sponsor).joined(separator: ", ")
+        offer = available.isEmpty ? nil : Offer(sponsor: sponsors, remaining: remaining)
+    }
+}

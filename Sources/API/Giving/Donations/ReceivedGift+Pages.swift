@@ -1,0 +1,47 @@
+package import APIFrame
+package import APIPlatform
+internal import KVStore
+
+extension Platform {
+    /// Returns a reader of an event's gifts. It checks no permission.
+    package func gifts(to event: Event, _ details: GiftDetails) async throws -> GiftReader {
+        try await GiftReader(
+            of: event.organizationID,
+            event: event.id,
+            in: services.database.snapshot(),
+            details: details
+        )
+    }
+}
+
+extension ReceivedGift {
+    package static let erasedDonorText = "Deleted account"
+
+    /// The donor, for organizers.
+    package var donorText: String {
+        guard let donor else { return isAnonymous ? "Anonymous" : "Deleted contact" }
+        return donor.name ?? (donor.isOperator ? "Operator" : ReceivedGift.erasedDonorText)
+    }
+
+    package var methodText: String { method == "other" ? "offline" : method }
+
+    /// Why the organization has kept less than was given.
+    package var returnsText: String? {
+        if isVoid { return "\(MoneyText.exact(money)), void" }
+        return KeptAmount(money, ReturnedShare(refunded: refunded, chargedBack: chargedBack)).note
+    }
+
+    /// The time of an online gift, or the day and method of an offline one.
+    package func timeText(_ clock: EventTimeFormatter) -> String {
+        source == .online ? clock.text(createdAt) : "\(DonorsText.day(date)), \(methodText)"
+    }
+}
+
+package enum DonorsText {
+    package static func day(_ date: CalendarDate) -> String { TimeText.Parts(date: date, hour: 0, minute: 0).fullDate }
+
+    /// For example `1 gift` or `1,250 gifts`.
+    package static func count(_ number: Int, _ noun: String) -> String {
+        "\(MoneyText.grouped(UInt64(max(0, number)))) \(noun)\(number == 1 ? "" : "s")"
+    }
+}

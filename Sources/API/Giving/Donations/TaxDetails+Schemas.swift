@@ -1,0 +1,26 @@
+package import APIKit
+package import APIPlatform
+
+extension TaxDetails {
+    package static let schema = ResponseSchema<TaxDetails>(
+        "TaxDetails",
+        [
+            .text("firstName") { $0.firstName }, .text("lastName") { $0.lastName }, .text("street") { $0.street },
+            .text("town") { $0.town }, .text("postalCode") { $0.postalCode },
+            .text("region", .orAbsent) { $0.region }, .text("country", .orAbsent) { $0.country },
+        ]
+    )
+
+    @Sendable package static func read(_ body: inout Body) -> TaxDetails {
+        let part = TextRule.text(1...partLimit)
+        return TaxDetails(
+            firstName: body.required("firstName", part, "With any middle initial."),
+            lastName: body.required("lastName", part),
+            street: body.required("street", part, "With the house name or number."),
+            town: body.required("town", part),
+            postalCode: body.required("postalCode", part),
+            region: body.optional("region", part),
+            country: body.optional("country", part)
+        )
+    }
+}

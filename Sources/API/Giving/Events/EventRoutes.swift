@@ -1,0 +1,128 @@
+package import APIKit
+internal import APIPlatform
+internal import HTTPTypes
+
+/// `/v1/events`. Events are public. Their organizers can update, close and cancel them.
+struct EventRoutes: RouteGroup {
+    static let title = "Events"
+    static let about = """
+        An event accepts donations in one currency until it is closed or cancelled. Events are public unless they \
+        are drafts or an admin hides them. The creator and the managers of the event's organization can update it.
+        """
+    static let problems: [ProblemKind] = []
+
+    private static let status = QueryParameter("status", .choice(Event.Status.self), "Only events with this status.")
+    private static let organization = QueryParameter(
+        "organizationId",
+        .id(OrganizationID.self),
+        "Only events of this organization."
+    )
+    private static let owner = QueryParameter("ownerId", .id(UserID.self), "Only events created by this user.")
+    private static let words = QueryParameter(
+        "search",
+        .text(1...200),
+        "Only events with all these words in their name, location or description. Ignores case, accents "
+            + "and punctuation. A word may be a part of a word in the name or location, or the beginning of one in the "
+            + "description."
+    )
+
+    private let events: Events
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        events = platform.events
+    }
+
+    var routes: [Route] { ofAll + ofOne }
+
+    private var ofAll: [Route] {
+        [
+            Route(
+                .get("/v1/events"),
+                "Lists events, newest first.",
+                details: "With a filter, a page may be short or empty and still have a `nextCursor`.",
+                for: .optional,
+                query: [Self.status, Self.organization, Self.owner, Self.words],
+                reply: .page(EventSchemas.event.found(), .unspecified)
+            ) { call in
+                var filter = Events.Filter()
+                filter.status = try call.parameter(Self.status)
+                filter.organization = try call.parameter(Self.organization)
+                filter.owner = try call.parameter(Self.owner)
+                filter.words = try call.parameter(Self.words)
+                return try await events.list(call.page, filter)
+            },
+            Route(
+                .createEvent,
+                "Creates an event.",
+                for: .users,
+                key: .optional,
+                bodyBytesLimit: 64 << 10,
+                body: EventSchemas.Draft.read,
+                reply: .recorded(EventSchemas.event, hasVersion: true)
+            ) { call in
+                var draft = Events.Draft(
+                    owner: try call.user(),
+                    organization: call.body.organization,
+                    currency: call.body.currency,
+                    details: call.body.details
+                )
+                draft.isDraft = call.body.isDraft
+                return try await events.make(draft, once: call.key) { event in
+                    EventSchemas.event.recorded(RecordResponse(event), location: "/v1/events/\(event.id)")
+                }
+            },
+        ]
+    }
+
+    private var ofOne: [Route] {
+        [
+            Route(
+                .get("/v1/events/{event}"),
+                "Returns an event.",
+                for: .optional,
+                reply: .stored(EventSchemas.event.found(), .shared)
+            ) { call in
+                try await events.event(call.id("event"), visibleTo: try? call.actor())
+            },
+            Route(
+                .patch("/v1/events/{event}"),
+                "Updates an event, unless it is cancelled.",
+                for: .users(foreign: 403),
+                hasVersion: true,
+                bodyBytesLimit: 64 << 10,
+                body: EventChange.read,
+                reply: .stored(EventSchemas.event.found()),
+                problems: [.illegalTransition, .capacityBelowSold]
+            ) { call in
+                try await events.change(call.id("event"), seen: call.version, by: call.user(), call.body.apply)
+            },
+            ending(.closeEvent, "Closes an event to new donations. Existing donations are kept.", as: .closed),
+            ending(.cancelEvent, "Cancels an event. It accepts no more donations.", as: .cancelled),
+        ]
+    }
+
+    private func ending(_ endpoint: Endpoint, _ summary: String, as status: Event.Status) -> Route {
+        Route(
+            endpoint,
+            summary,
+            details: "For the event's organizers and for admins.",
+            for: .users(foreign: 403),
+            key: .optional,
+            reply: .recorded(EventSchemas.event, statuses: [200], hasVersion: true),
+            problems: [.illegalTransition]
+        ) { call in
+            try await events.bring(call.id("event"), to: status, by: call.actor(), once: call.key) { event in
+                EventSchemas.event.recorded(RecordResponse(event), status: 200)
+            }
+        }
+    }
+}
+
+extension Event.Status: NamedCase {}
+
+extension Endpoint {
+    package static let createEvent = Endpoint.post("/v1/events")
+    package static let closeEvent = Endpoint.post("/v1/events/{event}/close")
+    package static let cancelEvent = Endpoint.post("/v1/events/{event}/cancel")
+}

@@ -1,0 +1,7 @@
+package import APIPlatform
+
+extension EventsCapability: RouteProvider {
+    package static let routeGroups: [any RouteGroup.Type] = [
+        EventRoutes.self, PublishingRoutes.self, ModerationRoutes.self,
+    ]
+}

@@ -1,0 +1,101 @@
+internal import APIKit
+package import APIPlatform
+package import KVStore
+
+/// Shares one read of a list's changes among all clients of this node that follow the list.
+///
+///     client A, after 40 ┐
+///     client B, after 42 ├──▶ one read, after 40 ──▶ each gets the entries after its own cursor
+///     client C, after 45 ┘
+///
+/// A read that finds something starts a pause, for which the list's next read waits. So clients get one update in each
+/// interval, and nothing is dropped. A read that was cut off by its limit starts none, or a busy list would fall behind.
+package actor SharedChangeReader<List: Hashable & Sendable, Item: Sendable> {
+    package typealias Read = @Sendable (List, _ after: Timestamp, _ wait: Duration) async throws -> ChangeBatch<Item>
+    typealias Sleep = @Sendable (_ until: ContinuousClock.Instant) async throws -> Void
+
+    private struct Reading {
+        let number: Int
+        let after: Timestamp
+        let task: Task<ChangeBatch<Item>, any Error>
+    }
+
+    private let read: Read
+    private let interval: Duration
+    private let sleep: Sleep
+    private var pauseEnds: [List: ContinuousClock.Instant] = [:]
+    private var readings: [List: Reading] = [:]
+    private var numbers = 0
+    /// The long-poll timeout, after which clients poll again.
+    private static var pollTimeout: Duration { .seconds(20) }
+
+    package init(_ read: @escaping Read) {
+        self.init(interval: FeedUpdate.interval, sleep: { try await Task.sleep(until: $0) }, read: read)
+    }
+
+    init(interval: Duration, sleep: @escaping Sleep, read: @escaping Read) {
+        self.interval = interval
+        self.sleep = sleep
+        self.read = read
+    }
+
+    /// Returns a reader whose only entry is the current state, however many changes have led to it.
+    ///
+    /// - Parameter state: Returns the state with the timestamp at which it was read.
+    package static func latest<Change: Sendable>(
+        changes: @escaping SharedChangeReader<List, Change>.Read,
+        state: @escaping @Sendable (List) async throws -> ChangeBatch<Item>.Entry
+    ) -> SharedChangeReader {
+        SharedChangeReader { list, cursor, wait in
+            let found = try await changes(list, cursor, wait)
+            guard !found.entries.isEmpty else { return ChangeBatch([], next: found.next) }
+            let current = try await state(list)
+            return ChangeBatch([current], next: current.at)
+        }
+    }
+
+    /// Returns the changes after `cursor`. Waits if there are none, and returns an empty result on timeout.
+    package func news(in list: List, after cursor: Timestamp) async throws -> ChangeBatch<Item> {
+        try await Self.value(of: sharedRead(of: list, after: cursor)).after(cursor)
+    }
+
+    /// Joins a read, or starts one. It continues for later clients if this one leaves.
+    func sharedRead(of list: List, after cursor: Timestamp) -> Task<ChangeBatch<Item>, any Error> {
+        if let reading = readings[list], reading.after <= cursor { return reading.task }
+        numbers += 1
+        let number = numbers
+        let task = Task { try await self.perform(number, of: list, after: cursor) }
+        // The read with the earliest cursor can serve the most clients.
+        readings[list] = Reading(number: number, after: cursor, task: task)
+        return task
+    }
+
+    private func perform(_ number: Int, of list: List, after cursor: Timestamp) async throws -> ChangeBatch<Item> {
+        defer { if readings[list]?.number == number { readings[list] = nil } }
+        if let end = pauseEnds[list] { try await sleep(end) }
+        let batch = try await read(list, cursor, Self.pollTimeout)
+        if batch.isComplete, !batch.entries.isEmpty { pause(list) }
+        return batch
+    }
+
+    private func pause(_ list: List) {
+        if let end = pauseEnds[list], end > .now { return }
+        let end = ContinuousClock.now + interval
+        pauseEnds[list] = end
+        // A read that is already under way would give those who join it a second update.
+        readings[list] = nil
+        Task {
+            try? await Task.sleep(until: end)
+            if self.pauseEnds[list] == end { self.pauseEnds[list] = nil }
+        }
+    }
+
+    /// Waits for a shared read. Unlike `Task.value`, it throws as soon as the caller is cancelled, so that a feed can
+    /// end in the middle of a long poll.
+    private static func value(of task: Task<ChangeBatch<Item>, any Error>) async throws -> ChangeBatch<Item> {
+        let (results, continuation) = AsyncThrowingStream.makeStream(of: ChangeBatch<Item>.self)
+        Task { continuation.yield(with: await task.result) }
+        for try await batch in results { return batch }
+        throw CancellationError()
+    }
+}

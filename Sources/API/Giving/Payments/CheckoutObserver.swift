@@ -1,0 +1,36 @@
+internal import APIKit
+internal import APIPlatform
+
+/// A capability that opens the gateway's page for something other than a payment.
+protocol CheckoutObserver: Capability {
+    /// Handles a callback about a session, which may belong to another system.
+    static func heard(ofSession id: String, _ platform: Platform) async throws
+
+    /// Handles a callback about a card that was declined on a page with this reference, which may belong to anybody.
+    static func heard(
+        ofDeclineFor reference: String,
+        ledger: String,
+        event: String,
+        at time: Instant,
+        _ platform: Platform
+    ) async throws
+}
+
+extension Platform {
+    /// Handles a `checkout.session.*` callback.
+    ///
+    /// - Parameter payment: The payment that the callback names, if any.
+    func heard(ofSession id: String, payment: PaymentID?) async throws {
+        if let payment { return try await payments.heard(ofSession: id, payment: payment) }
+        for observer in Assembly.parts(as: (any CheckoutObserver.Type).self) {
+            try await observer.heard(ofSession: id, self)
+        }
+    }
+
+    /// Handles a `setup_intent.setup_failed` callback.
+    func heard(ofDeclineFor reference: String, ledger: String, event: String, at time: Instant) async throws {
+        for observer in Assembly.parts(as: (any CheckoutObserver.Type).self) {
+            try await observer.heard(ofDeclineFor: reference, ledger: ledger, event: event, at: time, self)
+        }
+    }
+}

@@ -1,0 +1,54 @@
+internal import APIFrame
+package import APIPlatform
+internal import KVStore
+
+/// What became of a payment, in sentences for the payer.
+package struct MoneyStatement: Sendable {
+    /// Empty if nothing went back.
+    package let sentences: [String]
+
+    init(_ donation: Donation, _ platform: Platform) async throws {
+        let returns = try await platform.services.database.snapshot().returns(of: donation)
+        self.init(returns, of: donation.total, to: donation.donor)
+    }
+
+    package init(_ reservation: Reservation, _ platform: Platform) async throws {
+        let returns = try await platform.services.database.snapshot().returns(of: reservation)
+        self.init(returns, of: reservation.total, to: reservation.holder)
+    }
+
+    private init(_ returns: PaymentReturns, of paid: Money, to payer: UserID) {
+        var sentences: [String] = []
+        func add(_ amount: Int64, _ sentence: (String) -> String) {
+            if amount > 0 { sentences.append(sentence(MoneyText.exact(Money(amount, paid.currency)))) }
+        }
+        add(returns.toCard) { tr("\($0) went back to your card.") }
+        add(returns.onWayToCard) { tr("\($0) is on its way back to your card.") }
+        add(returns.toWallet) {
+            payer.isGuest
+                ? tr("We could not refund \($0) to your card, so it is paid to you in another way.")
+                : tr("\($0) went back to your wallet.")
+        }
+        add(returns.chargedBack) { tr("Your bank has reversed \($0).") }
+        add(returns.reclaimed) { tr("\($0) reached you twice, so it was taken from your wallet.") }
+        self.sentences = sentences.isEmpty ? [] : [tr("You paid \(MoneyText.exact(paid)).")] + sentences
+    }
+
+    /// Returns a text followed by the sentences.
+    package func following(_ text: String) -> String { ([text] + sentences).joined(separator: " ") }
+}
+
+/// A gift or sale in an organizer's list: what the event still has of it, and why that is less than was paid.
+package struct KeptAmount: Sendable {
+    package let money: Money
+    /// For example `$40.00 paid, $15.00 refunded`; nil if the event has all of it.
+    package let note: String?
+
+    package init(_ paid: Money, _ returned: ReturnedShare?) {
+        let returned = returned ?? .nothing
+        money = Money(max(0, paid.amount - returned.total), paid.currency)
+        let parts = [(paid.amount, "paid"), (returned.refunded, "refunded"), (returned.chargedBack, "charged back")]
+        let texts = parts.filter { $0.0 > 0 }.map { MoneyText.exact(Money($0, paid.currency)) + " " + $1 }
+        note = returned.total > 0 ? texts.joined(separator: ", ") : nil
+    }
+}

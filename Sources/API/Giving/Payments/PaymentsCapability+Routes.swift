@@ -1,0 +1,7 @@
+package import APIPlatform
+
+extension PaymentsCapability: RouteProvider {
+    package static let routeGroups: [any RouteGroup.Type] = [
+        WalletRoutes.self, PaymentRoutes.self, RefundRoutes.self, PayoutRoutes.self, DebtRoutes.self,
+    ]
+}

@@ -1,0 +1,86 @@
+package import APIKit
+internal import APIPlatform
+internal import HTTPTypes
+
+/// `/v1/wallet`: balances, history and top-ups.
+struct WalletRoutes: RouteGroup {
+    static let title = "Wallets"
+    static let about = """
+        Each user has a wallet with a balance for each currency. Money comes in by top-ups, and goes out as donations.
+        """
+    static let problems: [ProblemKind] = []
+
+    private static let kind = QueryParameter("kind", .choice(Transfer.NamedKind.self), "Only entries of this kind.")
+    private static let currency = QueryParameter("currency", .currency, "Only entries in this currency.")
+
+    private let wallets: Wallets
+    private let topUps: TopUps
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        wallets = platform.wallets
+        topUps = platform.topUps
+    }
+
+    var routes: [Route] {
+        [
+            Route(
+                .get("/v1/wallet"),
+                "Returns the caller's balances.",
+                for: .users,
+                acceptsTimestamp: true,
+                reply: .value(WalletSchemas.wallet)
+            ) { call in
+                try await wallets.balances(of: call.user(), at: call.at)
+            },
+            Route(
+                .get("/v1/wallet/entries"),
+                "Lists the caller's wallet entries, newest first.",
+                details: "With a filter, a page may be short or empty and still have a `nextCursor`.",
+                for: .users,
+                acceptsTimestamp: true,
+                query: [Self.kind, Self.currency],
+                reply: .page(WalletSchemas.entry)
+            ) { call in
+                var filter = Wallets.Filter()
+                let kind = try call.parameter(Self.kind)
+                (filter.kind, filter.label) = (kind?.kind, kind?.label)
+                filter.currency = try call.parameter(Self.currency)
+                return try await wallets.entries(of: call.user(), call.page, filter, at: call.at)
+            },
+            Route(
+                .topUpWallet,
+                "Tops up the caller's wallet from a card.",
+                details: """
+                    Returns 202 while the payment is pending. The top-up then settles automatically.
+                    """,
+                for: .users,
+                key: .required,
+                body: WalletSchemas.TopUpRequest.read,
+                reply: .recorded(WalletSchemas.topUp, statuses: [201, 202]),
+                problems: [.paymentDeclined, .balanceLimit, .tooManyUnsettled] + ProblemKind.cardProblems
+            ) { call in
+                try await topUps.take(
+                    call.body.money,
+                    by: call.body.source,
+                    once: call.requiredKey,
+                    answer: WalletSchemas.answer
+                )
+            },
+            Route(
+                .get("/v1/wallet/top-ups/{topUp}"),
+                "Returns a top-up and its status.",
+                for: .users(foreign: 404),
+                reply: .value(WalletSchemas.topUp)
+            ) { call in
+                try await topUps.look(at: call.id("topUp"), of: call.user())
+            },
+        ]
+    }
+}
+
+extension Transfer.NamedKind: NamedCase {}
+
+extension Endpoint {
+    package static let topUpWallet = Endpoint.post("/v1/wallet/top-ups")
+}

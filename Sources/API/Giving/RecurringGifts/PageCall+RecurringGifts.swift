@@ -1,0 +1,46 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import KVStore
+
+/// The list of recurring gifts is also the page of each of them, so guests see it too, cut down to what their pass opens.
+extension PageCall {
+    func recurringGifts(_ platform: Platform, limit: Int) async throws -> Page<Stored<RecurringGift>> {
+        let gifts = platform.recurringGifts
+        var found: [Stored<RecurringGift>] = []
+        guard let pass = context.caller?.guest else { return try await gifts.list(of: user(), page(limit: limit)) }
+        switch pass.scope {
+        case .address: return try await gifts.list(of: pass.user, page(limit: limit))
+        case .visit:
+            found = try await ListCursor { try await gifts.list(of: pass.user, $0) }.collect()
+                .filter { $0.record.gift.guest?.visit == pass.mark.visit }
+        case .object(let object) where object.kind == .recurringGift:
+            let id = RecurringGiftID(object.id)
+            if let gift = try await platform.services.database.snapshot().recurringGift(id, of: pass.user),
+                gift.record.status != .ended, gift.record.status != .declined
+            {
+                found = [gift]
+            }
+        case .object: break
+        }
+        // No cursor, which would tell that there are more.
+        return Page(items: found, places: found.map { _ in [] }, next: nil)
+    }
+
+    /// Returns the user as whom the caller changes a recurring gift that a form names.
+    ///
+    /// - Throws: 404 if a guest's pass does not open it.
+    func donor(of id: RecurringGiftID, _ platform: Platform) async throws -> UserID {
+        let (object, snapshot) = (
+            GuestObject(.recurringGift, id.rawValue), try await platform.services.database.snapshot()
+        )
+        if let pass = context.caller?.guest {
+            guard try await snapshot.opens(pass, object) else { throw Problem.notFound() }
+            return pass.user
+        }
+        for pass in try await snapshot.guestPasses(of: user()) where try await snapshot.opens(pass, object) {
+            return pass.user
+        }
+        return try user()
+    }
+}

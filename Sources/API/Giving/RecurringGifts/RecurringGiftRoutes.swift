@@ -1,0 +1,129 @@
+package import APIKit
+internal import APIPlatform
+internal import HTTPTypes
+
+/// Recurring gifts. Donors can access only their own.
+struct RecurringGiftRoutes: RouteGroup {
+    static let title = "Recurring gifts"
+    static let about = """
+        A recurring gift donates from the donor's wallet or card immediately, and then every week, month or year. A \
+        failed payment is retried after 1, 3 and 7 days, after which the recurring gift is paused. Each installment \
+        is a donation with a `recurringGiftId`. Dates are in UTC.
+        """
+    static let problems = [newCardNeeded]
+
+    private static let newCardNeeded = ProblemKind("new-card-needed", 409, "The card must not be charged again.")
+    private static let path = "/v1/recurring-gifts"
+
+    private let gifts: RecurringGifts
+    private let donations: Donations
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        gifts = platform.recurringGifts
+        donations = platform.donations
+    }
+
+    var routes: [Route] { ofAll + ofOne }
+
+    private var ofAll: [Route] {
+        [
+            Route(
+                .post(Self.path),
+                "Creates a recurring gift and makes the first donation.",
+                details: """
+                    If the first donation is declined, nothing is created. Returns 202 while the payment is pending; \
+                    poll Location for the outcome. The gateway stores the card until the gift is ended.
+                    """,
+                for: .users,
+                guests: .creating,
+                key: .required,
+                bodyBytesLimit: DonationRoutes.bodyBytesLimit,
+                body: RecurringGiftSchemas.Draft.read,
+                reply: .recorded(RecurringGiftSchemas.gift, statuses: [201, 202]),
+                problems: [
+                    .insufficientFunds, .eventClosed, .balanceLimit, .paymentDeclined, .tooManyUnsettled,
+                ] + ProblemKind.cardProblems
+            ) { call in
+                var draft = try call.body.draft(for: call.user(), fee: donations.cardFee)
+                draft.gift.guest = call.context.guestMark
+                return try await gifts.make(draft, once: call.requiredKey, answer: RecurringGiftSchemas.answer)
+            },
+            Route(
+                .get("/v1/users/me/recurring-gifts"),
+                "Lists the caller's recurring gifts, newest first.",
+                details: "Omits gifts that have ended or never started.",
+                for: .users,
+                guests: .address,
+                reply: .page(RecurringGiftSchemas.gift.stored)
+            ) { call in
+                try await gifts.list(of: call.user(), call.page)
+            },
+        ]
+    }
+
+    private var ofOne: [Route] {
+        let path = Self.path + "/{gift}"
+        return [
+            Route(
+                .get(path),
+                "Returns a recurring gift. For its donor.",
+                for: .users(foreign: 404),
+                guests: .object(.recurringGift),
+                reply: .stored(RecurringGiftSchemas.gift.stored)
+            ) { call in
+                try await gifts.gift(call.id("gift"), for: call.user())
+            },
+            Route(
+                .patch(path),
+                "Pauses or resumes a recurring gift, or changes its amount or next date.",
+                details: "A donation in progress is not stopped.",
+                for: .users(foreign: 404),
+                guests: .confirmedObject(.recurringGift),
+                hasVersion: true,
+                body: RecurringGiftSchemas.change,
+                reply: .stored(RecurringGiftSchemas.gift.stored),
+                problems: [.illegalTransition, .eventClosed, Self.newCardNeeded]
+            ) { call in
+                try await gifts.change(call.id("gift"), call.body, seen: call.version, by: call.user())
+            },
+            Route(
+                .changeCard,
+                "Opens a page on which the donor enters a new card.",
+                details: """
+                    Send the donor to `nextAction`, then poll `Location` until `cardChange` is no longer `processing`. \
+                    Nothing is charged. The card replaces the old one or the wallet. A paused gift stays paused.
+                    """,
+                for: .users(foreign: 404),
+                guests: .confirmedObject(.recurringGift),
+                key: .optional,
+                body: RecurringGiftSchemas.cardChange,
+                reply: .recorded(RecurringGiftSchemas.gift, statuses: [202]),
+                problems: [.illegalTransition] + ProblemKind.cardProblems
+            ) { call in
+                try await gifts.changeCard(
+                    call.id("gift"),
+                    returnURL: call.body,
+                    by: call.user(),
+                    once: call.key,
+                    answer: RecurringGiftSchemas.cardChangeBegun
+                )
+            },
+            Route(
+                .delete(path),
+                "Ends a recurring gift.",
+                details:
+                    "Idempotent. A donation in progress is not stopped. The payment gateway deletes the card.",
+                for: .users(foreign: 404),
+                guests: .object(.recurringGift),
+                reply: .nothing
+            ) { call in
+                try await gifts.end(call.id("gift"), by: call.user())
+            },
+        ]
+    }
+}
+
+extension Endpoint {
+    package static let changeCard = Endpoint.post("/v1/recurring-gifts/{gift}/card")
+}

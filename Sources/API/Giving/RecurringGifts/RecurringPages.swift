@@ -1,0 +1,187 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// Lists, pauses, resumes and ends a donor's recurring gifts. They are created on a cause's page.
+struct RecurringPages: PageGroup {
+    private static let path = "/me/recurring"
+    private static let pageSize = 20
+
+    /// The action of a button in the list.
+    enum Step: String {
+        case pause
+        case resume
+    }
+
+    private let platform: Platform
+    private let gifts: RecurringGifts
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+        gifts = platform.recurringGifts
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute(Self.path, for: .users, guests: .filtered, show: showAll, send: change),
+            PageRoute(Self.path + "/{gift}", for: .users, guests: .object(.recurringGift), show: showOne, send: change),
+            PageRoute(
+                Self.path + "/{gift}/end",
+                for: .users,
+                guests: .object(.recurringGift),
+                show: showEnding,
+                send: end
+            ),
+        ]
+    }
+
+    /// Returns the page on which a donor manages a recurring gift. A guest may open only that gift, and no list.
+    static func address(of id: RecurringGiftID, for donor: UserID) -> String { donor.isGuest ? "\(path)/\(id)" : path }
+
+    // MARK: List
+
+    private struct ListView {
+        let gifts: [RecurringRow]
+        let next: String?
+        /// Whether the donor has just ended a recurring gift.
+        let hasEnded: Bool
+        let hasChanged: Bool
+        var isList = true
+    }
+
+    @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
+        let page = try await call.recurringGifts(platform, limit: Self.pageSize)
+        let last = try await gifts.lastDonations(of: page.items.map(\.record))
+        let events = try await platform.events.events(page.items.flatMap { $0.record.gift.allocations.map(\.event) })
+        let now = platform.services.now
+        let view = ListView(
+            gifts: zip(page.items, last).map { gift, last in RecurringRow(gift, last: last, events, now: now) },
+            next: call.next(page),
+            hasEnded: call.request.isRead && call.query["ended"] != nil,
+            hasChanged: call.request.isRead && call.query["changed"] != nil
+        )
+        return .page("recurring", view, title: tr("Your recurring gifts"))
+    }
+
+    @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
+        let stored: Stored<RecurringGift>
+        do {
+            stored = try await gifts.gift(call.id("gift"), for: call.user())
+        } catch let error as DomainError where error == .notFound {
+            guard try await gifts.hasEnded(call.id("gift"), of: call.user()) else { throw error }
+            let links = [ResultView.Link("/#causes", tr("See the causes"))]
+            return ResultView(.off, tr("Your recurring gift has ended"), tr("You will not be charged again."), links)
+                .page()
+        }
+        let last = try await gifts.lastDonations(of: [stored.record])
+        let events = try await platform.events.events(stored.record.gift.allocations.map(\.event))
+        let view = ListView(
+            gifts: last.map { RecurringRow(stored, last: $0, events, now: platform.services.now) },
+            next: nil,
+            hasEnded: false,
+            hasChanged: call.request.isRead && call.query["changed"] != nil,
+            isList: false
+        )
+        return .page("recurring", view, title: tr("Your recurring gifts"))
+    }
+
+    // MARK: Pausing
+
+    /// Pauses or resumes a recurring gift. The form carries the version that the donor saw, so a late submission cannot
+    /// undo a newer change.
+    @Sendable private func change(_ call: PageCall) async throws -> PageReply {
+        // A guest is admitted for the gift in the path, so the form cannot name another one.
+        let named = call.part("gift").isEmpty ? call.form.text("gift") : call.part("gift")
+        guard let id = named.flatMap({ RecurringGiftID($0) }),
+            let version = call.form.text("version").flatMap({ UInt64($0) }),
+            let step = call.form.text("step").flatMap({ Step(rawValue: $0) })
+        else { throw Self.refusal(of: .stale, call) }
+        let user = try await call.donor(of: id, platform)
+        do {
+            try await call.repeating { try await apply(step, id, seen: Timestamp(version), by: user) }
+        } catch let error as DomainError {
+            throw Self.refusal(of: error, call)
+        } catch TransactionError.unknown, TransactionError.noLeader {
+            return Self.confirming(tr("We are changing your recurring gift"), call)
+        }
+        return .redirect(Self.address(of: id, for: user))
+    }
+
+    private func apply(
+        _ step: Step,
+        _ id: RecurringGiftID,
+        seen version: Timestamp,
+        by user: UserID
+    ) async throws {
+        do {
+            _ = try await gifts.change(id, .init(isActive: step == .resume), seen: version, by: user)
+        } catch let error as DomainError where error == .stale {
+            // Not an error if the gift is already in the requested state, as after a double click or a lost response.
+            let status = try await gifts.gift(id, for: user).record.status
+            guard status == (step == .resume ? .active : .paused) else { throw error }
+        }
+    }
+
+    /// Maps a failed change to a message above the list.
+    private static func refusal(of error: DomainError, _ call: PageCall) -> FormRejection {
+        let words =
+            switch error.code {
+            case DomainError.stale.code: tr("This gift has changed since you opened the page. Please review it")
+            case DomainError.notFound.code: tr("This gift has already ended")
+            case ProblemKind.eventClosed.code:
+                tr("One of its causes no longer accepts gifts. You can only end this gift")
+            default: error.detail
+            }
+        return FormRejection(form: call.form.withNotice(words), status: Problem(error).status.code)
+    }
+
+    /// Returns the page for an unknown outcome, from which the form can be resubmitted unchanged.
+    private static func confirming(_ headline: String, _ call: PageCall) -> PageReply {
+        ConfirmingView(
+            headline,
+            tr("Check again in a moment to make sure the change was saved."),
+            call
+        ).reply
+    }
+
+    // MARK: Ending
+
+    private struct EndView {
+        let names: String
+        let amount: String
+        let often: String
+        /// Whether the latest gift is still processing and so may yet be paid.
+        let isConfirming: Bool
+        let back: String
+    }
+
+    @Sendable private func showEnding(_ call: PageCall) async throws -> PageReply {
+        let gift = try await gifts.gift(call.id("gift"), for: call.user()).record
+        // The first gift was declined, so the recurring gift is no longer listed.
+        let back = Self.address(of: gift.id, for: gift.gift.donor)
+        if gift.status == .declined { return .redirect(back) }
+        let last = try await gifts.lastDonations(of: [gift])
+        let view = EndView(
+            names: gift.names(try await platform.events.events(gift.gift.allocations.map(\.event))),
+            amount: MoneyText.short(gift.gift.total),
+            often: gift.interval.words,
+            isConfirming: last.contains { $0.record.status == .processing },
+            back: back
+        )
+        return .page("end-gift", view, title: tr("End a recurring gift"))
+    }
+
+    @Sendable private func end(_ call: PageCall) async throws -> PageReply {
+        let (id, user): (RecurringGiftID, UserID) = (try call.id("gift"), try call.user())
+        do {
+            try await call.repeating { try await gifts.end(id, by: user) }
+        } catch TransactionError.unknown, TransactionError.noLeader {
+            return Self.confirming(tr("We are ending your recurring gift"), call)
+        }
+        return .redirect(Self.address(of: id, for: user) + "?ended")
+    }
+}

@@ -1,0 +1,24 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+
+/// Serves files to browser sessions.
+struct AttachmentPages: PageGroup {
+    private let platform: Platform
+    private let budget: MemoryBudget
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+        budget = services.bodies.budget
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/files/{attachment}", for: .users) { call in
+                let download = try await platform.download(call.id("attachment"), for: call.actor())
+                return .other(try download.response(to: call.request, in: budget))
+            }
+        ]
+    }
+}

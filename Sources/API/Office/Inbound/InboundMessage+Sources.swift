@@ -1,0 +1,78 @@
+internal import APIKit
+internal import APIPlatform
+internal import DomainSupport
+internal import MailParsing
+
+extension InboundMessage {
+    init(_ mail: ParsedMail, original: [UInt8]) {
+        let files = mail.files.map { FileUpload(name: $0.name, mediaType: $0.mediaType, content: $0.content[...]) }
+        let id = mail.messageID ?? Self.contentID(of: mail, files)
+        self.init(.mail, id: id, from: mail.from?.address ?? Self.unknownSender, subject: mail.subject, text: mail.text)
+        self.files = files
+        self.original = original
+        senderName = mail.from?.name
+        if let replyTo = mail.replyTo { setReplyAddress(replyTo.address, name: replyTo.name ?? senderName) }
+        (otherTexts, addressees, isReport) = (mail.otherTexts, mail.addressees, mail.isReport)
+        (replyText, hasUnmarkedQuote) = (mail.reply.text, mail.reply.hasUnmarkedQuote)
+        (references, recipients) = (mail.references, mail.recipients)
+        (isAutomatic, isSuspect) = (mail.isAutomatic, mail.isSuspect)
+        wantsAcknowledgement = !mail.refusesReplies
+    }
+
+    /// An id for a mail that has none. It omits the fields that a server adds in each delivery attempt.
+    private static func contentID(of mail: ParsedMail, _ files: [FileUpload]) -> String {
+        let replyAddress = mail.replyTo?.address ?? ""
+        let content =
+            Array("\(mail.date)\(replyAddress)\n\(mail.subject)\n\(mail.text)".utf8) + files.flatMap(\.fingerprint)
+        return Base64.encodeForAddresses(content.withUnsafeBytes { SHA256Digest.of($0) }) + "@content.invalid"
+    }
+
+    @Sendable static func readChat(_ body: inout Body) -> InboundMessage {
+        let idRule = BytesRule.bytes(1...500, example: "chat-4711")
+        var message = InboundMessage(
+            .chat,
+            id: body.required("id", idRule, "Unique among all chat messages. A known id has no effect."),
+            from: body.required("from", .text(1...254), "A mail address, which gets the answers, or a handle."),
+            subject: body.required("subject", ChatTextRule(mayBeBlank: true), "If empty, the beginning of the text."),
+            text: body.required("text", ChatTextRule(mayBeBlank: false))
+        )
+        let about = "The `id` of an earlier message, the `Message-ID` of a mail, or a `caseId`."
+        if let reference = body.optional("inReplyTo", idRule, about) {
+            let isBracketed = reference.hasPrefix("<") && reference.hasSuffix(">")
+            message.references = [reference] + (isBracketed ? [String(reference.dropFirst().dropLast())] : [])
+        }
+        return message
+    }
+}
+
+extension ParsedMail {
+    static func parsing(_ bytes: [UInt8]) async throws -> ParsedMail {
+        guard let mail = try await MailParser.shared.parse(bytes) else {
+            throw Problem.overloaded("Too many mails are waiting to be read.")
+        }
+        return mail
+    }
+
+    /// Whether this report returns a case's message. Agents must see no others, which may quote a password reset.
+    var returnsSupportMessage: Bool {
+        let parts = [text] + files.prefix(5).map { String(decoding: $0.content.prefix(32 << 10), as: UTF8.self) }
+        let lines = parts.flatMap { $0.split(whereSeparator: \.isNewline) }
+        return lines.first { $0.hasPrefix("Gala-Notice:") } == "Gala-Notice: case-message"
+            && !lines.contains("Action: delayed")
+    }
+}
+
+/// Text as somebody typed it in a chat. They would never see an error, so the domain repairs and shortens it.
+private struct ChatTextRule: Rule {
+    let mayBeBlank: Bool
+
+    var schema: Schema { .string() }
+    var example: JSONInput { .string("Where is my receipt?") }
+
+    func read(_ input: JSONInput, _ errors: inout ValidationErrors) -> String? {
+        guard case .string(let text) = input else { return input.plainText(&errors) }
+        if mayBeBlank || !text.allSatisfy(\.isWhitespace) { return text }
+        errors.add("must not be empty", code: "too-short")
+        return nil
+    }
+}

@@ -1,0 +1,142 @@
+internal import APIKit
+internal import APIPlatform
+internal import DomainMeetings
+internal import DomainSupport
+internal import HTTPTypes
+internal import Hummingbird
+internal import MailParsing
+internal import NIOCore
+
+/// `POST /v1/inbound`: mail to the cluster, forwarded by the receiving mail server, and messages from chat.
+struct InboundRoutes: RouteGroup {
+    static let title = "Inbound mail"
+    static let about = """
+        The mail server that receives mail for the address in `mail.from` forwards it to any node, signed with one of \
+        the secrets in `inbound.secrets`. Integrations with chat and social media send their messages in the same way.
+        """
+    static let problems: [ProblemKind] = []
+
+    private static let signature = ParameterDescription(
+        name: "Gala-Signature",
+        schema: .string(),
+        about: """
+            `t=SECONDS,v1=DIGEST`: the Unix time of the request, and the hexadecimal HMAC-SHA256 of `SECONDS.BODY`. \
+            Valid for five minutes.
+            """
+    )
+    private static let mailType = "message/rfc822"
+    private static let chatType = "application/json"
+    /// Enough for bounces, calendar replies and chat messages.
+    private static let smallBytesLimit = 2 << 20
+    /// Large providers allow 25 MB of attachments, which are a third larger in a mail.
+    private static let mailBytesLimit = 40 << 20
+
+    private let bounces: Bounces
+    private let replies: MeetingReplies
+    private let support: SupportInbound
+    private let secrets: [String]
+
+    /// Whether a mail was a bounce that stops mail to an address. Clients of earlier releases know only these values.
+    private enum Result: String, CaseIterable {
+        case bounced
+        case ignored
+    }
+
+    private struct Outcome {
+        var result = Result.ignored
+        var support = SupportInbound.Outcome.ignored
+    }
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        bounces = platform.notifications.bounces
+        replies = platform.registry[MeetingReplies.self]
+        support = platform.registry[SupportInbound.self]
+        secrets = platform.inboundSecrets
+    }
+
+    var routes: [Route] {
+        [
+            Route(
+                .post("/v1/inbound"),
+                "Accepts a mail that was sent to the cluster, or a chat message. Idempotent.",
+                details: """
+                    A bounce (RFC 3464) that names the mailbox as unknown and includes the header of a mail from this \
+                    cluster stops mail to that address, except password resets, until the mark is cleared. The result \
+                    is then `bounced`. For any other message it is `ignored`. A calendar's reply to an invitation is \
+                    that attendee's answer. If `support.inbound` is set, any other message but a delivery report joins \
+                    the support case that it answers, if the sender may write in it, or else opens one. Doubtful mail \
+                    is held for the agents. Without that \
+                    setting, JSON is refused and a mail can have 2 MiB.
+                    """,
+                for: .nobody,
+                headers: [Self.signature],
+                largeBody: Self.body,
+                bytesLimit: bytesLimit,
+                reply: .value(Self.outcome),
+                problems: [.badSignature, .rateLimited, .upgradeNotFinished],
+                take
+            )
+        ]
+    }
+
+    @Sendable private func bytesLimit(_ call: Call<Void>) throws -> Int {
+        guard support.isEnabled, call.request.mediaType == Self.mailType else { return Self.smallBytesLimit }
+        guard !secrets.isEmpty, BodySignature.isCurrent(call.request.headers[.galaSignature] ?? "") else {
+            throw Problem.badSignature
+        }
+        return Self.mailBytesLimit
+    }
+
+    @Sendable private func take(_ call: Call<RequestBodies.Large>) async throws -> Outcome {
+        let (type, bytes) = (call.request.mediaType, call.body.bytes)
+        guard type == Self.mailType || type == Self.chatType && support.isEnabled else {
+            let alternative = support.isEnabled ? "" : " if support.inbound is set"
+            throw Problem.mediaType(mustBe: "\(Self.mailType), or \(Self.chatType)\(alternative)")
+        }
+        guard BodySignature.holds(call.request.headers[.galaSignature] ?? "", over: bytes, secrets: secrets) else {
+            throw Problem.badSignature
+        }
+        if type == Self.mailType { return try await take(mail: bytes) }
+        var errors = ValidationErrors()
+        guard let message = Body.read(try JSONParser.parse(ByteBuffer(bytes: bytes)), &errors, InboundMessage.readChat)
+        else { throw Problem.invalid(errors.all) }
+        return Outcome(support: try await support.take(message))
+    }
+
+    private func take(mail bytes: [UInt8]) async throws -> Outcome {
+        // A report has the header of the bounced mail near its beginning.
+        let isBounce = try await bounces.take(Array(bytes.prefix(Self.smallBytesLimit)))
+        var outcome = Outcome(result: isBounce ? .bounced : .ignored)
+        // A person may have attached the bounce to a question.
+        let mail = try await ParsedMail.parsing(bytes)
+        if mail.isReport {
+            guard !isBounce, mail.returnsSupportMessage else { return outcome }
+        } else if try await replies.take(mail) || mail.isNotification {
+            return outcome
+        }
+        outcome.support = try await support.take(InboundMessage(mail, original: bytes))
+        return outcome
+    }
+
+    private static var body: Operation.BodyDescription {
+        var body = Operation.BodyDescription(bytesLimit: mailBytesLimit, mediaType: mailType) {
+            (.string(), .string("Subject: Undelivered Mail Returned to Sender\n\nThere is no such mailbox."))
+        }
+        body.alternatives = [.init(bytesLimit: smallBytesLimit) { Body.describe(InboundMessage.readChat) }]
+        return body
+    }
+
+    private static let outcome = ResponseSchema<Outcome>(
+        "InboundResult",
+        [
+            .choice("result", Result.allCases.map(\.rawValue)) { $0.result.rawValue },
+            .id("caseId", .orAbsent, "The support case that has the message.") { $0.support.caseID },
+            .id("heldId", .orAbsent, "The mail waits for an agent under this id.") { $0.support.heldID },
+        ]
+    )
+}
+
+extension HTTPField.Name {
+    static let galaSignature = HTTPField.Name("Gala-Signature") ?? .server
+}

@@ -1,0 +1,245 @@
+package import APIKit
+internal import APIPlatform
+internal import DomainMeetings
+internal import HTTPTypes
+internal import Hummingbird
+
+/// Invitations, answers and feedback.
+struct AttendeeRoutes: RouteGroup {
+    static let title = "Meeting attendees"
+    static let about = """
+        Organizers invite users, and guests who have no account. Users answer with their access token, and guests with \
+        the token from the link in their invitation. Answers do not change the meeting's ETag.
+        """
+    static let problems = [full, meetingChanged, tooManyAttendees]
+
+    private static let full = ProblemKind("full", 409, "No place is left.")
+    private static let meetingChanged = ProblemKind("meeting-changed", 409, "The meeting has a new time.")
+    private static let tooManyAttendees = ProblemKind("too-many-attendees", 409, "The meeting has too many attendees.")
+    private static let closed = [ProblemKind.illegalTransition, MeetingRoutes.archived]
+
+    private static let path = "/v1/meetings/{meeting}"
+    private static let token: [String: Schema] = ["token": .string(length: 1...100)]
+    private static let occurrence = QueryParameter("occurrence", MeetingTimeRule(), "Only for this occurrence.")
+
+    private let meetings: Meetings
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        meetings = platform.meetings
+    }
+
+    var routes: [Route] { ofOrganizers + ofReplies + ofUsers + ofGuests }
+
+    private var ofReplies: [Route] {
+        [
+            Route(
+                .put(Self.path + "/attendees/{attendee}/rsvp"),
+                "Enters an attendee's answer, and notifies them. For the meeting's organizers.",
+                for: .users(foreign: 404),
+                body: AttendeeBodies.reply,
+                reply: .value(MeetingSchemas.attendee),
+                problems: Self.closed + [Self.full, Self.meetingChanged, .upgradeNotFinished]
+            ) { call in
+                let view = try await meetings.enter(
+                    call.body,
+                    for: call.id("attendee"),
+                    of: call.id("meeting"),
+                    by: call.user()
+                )
+                return try Self.answered(view, call.body.occurrence)
+            },
+            Route(
+                .get(Self.path + "/messages"),
+                "Lists attendees' notes and mailed replies, newest first. For the meeting's organizers.",
+                for: .users(foreign: 404),
+                reply: .page(MeetingSchemas.message)
+            ) { call in
+                try await meetings.messages(of: call.id("meeting"), for: call.user(), call.page)
+            },
+        ]
+    }
+
+    private var ofOrganizers: [Route] {
+        [
+            Route(
+                .get(Self.path + "/attendees"),
+                "Lists a meeting's attendees and their answers. For its organizers.",
+                for: .users(foreign: 404),
+                reply: .page(MeetingSchemas.attendee)
+            ) { call in
+                let (meeting, page) = try await meetings.attendees(of: call.id("meeting"), for: call.user(), call.page)
+                let items = zip(page.items, try await meetings.mailStatuses(of: page.items)).map {
+                    MeetingSchemas.Answered(attendee: $0, meeting: meeting, mail: $1)
+                }
+                return Page(items: items, places: page.places, next: page.next)
+            },
+            Route(
+                .inviteAttendees,
+                "Invites users and guests.",
+                details: """
+                    Inviting somebody again changes nothing. A user can invite `meetings.guestsPerDay` guests a day, \
+                    and then gets 429.
+                    """,
+                for: .users(foreign: 404),
+                key: .optional,
+                bodyBytesLimit: 1 << 20,
+                body: AttendeeBodies.invitees,
+                reply: .recorded(MeetingSchemas.attendees, statuses: [200]),
+                problems: Self.closed + [Self.tooManyAttendees]
+            ) { call in
+                try await meetings.invite(
+                    call.body,
+                    to: call.id("meeting"),
+                    by: call.user(),
+                    once: call.key,
+                    answer: MeetingSchemas.invited
+                )
+            },
+            Route(
+                .delete(Self.path + "/attendees/{attendee}"),
+                "Removes an attendee, and frees their place. Idempotent.",
+                for: .users(foreign: 404),
+                reply: .nothing,
+                problems: [MeetingRoutes.archived]
+            ) { call in
+                try await meetings.remove(call.id("attendee"), from: call.id("meeting"), by: call.user())
+            },
+            Route(
+                .get(Self.path + "/feedback"),
+                "Returns the feedback on a meeting, without names. For its organizers.",
+                for: .users(foreign: 404),
+                query: [Self.occurrence],
+                reply: Self.feedbackReply
+            ) { call in
+                let occurrence = try call.parameter(Self.occurrence)
+                return try await meetings.feedback(on: occurrence, of: call.id("meeting"), for: call.user(), call.page)
+            },
+        ]
+    }
+
+    private static var feedbackReply: Reply<MeetingFeedbackSummary> {
+        let summary = MeetingSchemas.feedbackSummary
+        let found = ResponseDescription(
+            status: 200,
+            about: "The totals, and a page of the list.",
+            schema: summary.schema
+        )
+        return Reply([found], isPage: true) { result, context in
+            let cursor = result.page.next.map { Lists.cursor(to: $0, of: context.request) }
+            return try .json(summary.text((result, cursor)), headers: Caching.never.headers, in: context.budget)
+        }
+    }
+
+    private var ofUsers: [Route] {
+        let access = Access.users(foreign: 404)
+        return [
+            Route(
+                .get(Self.path + "/rsvp"),
+                "Returns the caller's answer.",
+                for: access,
+                query: [Self.occurrence],
+                reply: .value(MeetingSchemas.attendee)
+            ) { call in
+                try await Self.answered(meetings.view(as: call.meetingCaller()), call.parameter(Self.occurrence))
+            },
+            answering(Self.path + "/rsvp", "Answers the caller's invitation.", for: access) { try $0.meetingCaller() },
+            rating(Self.path + "/feedback", "Gives or replaces the caller's feedback.", for: access) {
+                try $0.meetingCaller()
+            },
+        ]
+    }
+
+    private var ofGuests: [Route] {
+        let path = "/v1/rsvps/{token}"
+        return [
+            Route(
+                .get(path),
+                "Returns the answer and the meeting of an invitation's link.",
+                for: .nobody,
+                query: [Self.occurrence],
+                texts: Self.token,
+                reply: .value(MeetingSchemas.invitation)
+            ) { call in
+                let view = try await meetings.view(as: call.tokenCaller)
+                return (try Self.answered(view, call.parameter(Self.occurrence)), view)
+            },
+            answering(path, "Answers by an invitation's link.", for: .nobody) { $0.tokenCaller },
+            rating(path + "/feedback", "Gives or replaces feedback by an invitation's link.", for: .nobody) {
+                $0.tokenCaller
+            },
+        ]
+    }
+
+    private func answering(
+        _ path: String,
+        _ summary: String,
+        for access: Access,
+        _ caller: @escaping @Sendable (Call<MeetingReply>) throws -> MeetingCaller
+    ) -> Route {
+        Route(
+            .put(path),
+            summary,
+            details:
+                "Only `accepted` takes a place. An answer for one occurrence overrides that for the whole meeting.",
+            for: access,
+            texts: access == .nobody ? Self.token : [:],
+            bodyBytesLimit: 32 << 10,
+            body: AttendeeBodies.ownReply,
+            reply: .value(MeetingSchemas.attendee),
+            problems: Self.closed + [Self.full, Self.meetingChanged, .upgradeNotFinished]
+        ) { call in
+            try await Self.answered(meetings.answer(call.body, as: caller(call)), call.body.occurrence)
+        }
+    }
+
+    private func rating(
+        _ path: String,
+        _ summary: String,
+        for access: Access,
+        _ caller: @escaping @Sendable (Call<AttendeeBodies.Feedback>) throws -> MeetingCaller
+    ) -> Route {
+        Route(
+            .put(path),
+            summary,
+            details: "For attendees who accepted, from the start until `meetings.feedbackDays` after the end.",
+            for: access,
+            texts: access == .nobody ? Self.token : [:],
+            bodyBytesLimit: 32 << 10,
+            body: AttendeeBodies.feedback,
+            reply: .value(MeetingSchemas.feedback),
+            problems: Self.closed + [.forbidden]
+        ) { call in
+            try await meetings.giveFeedback(
+                rating: call.body.rating,
+                comment: call.body.comment,
+                on: call.body.occurrence,
+                as: caller(call)
+            )
+        }
+    }
+
+    private static func answered(_ view: MeetingView, _ occurrence: LocalDateTime?) throws -> MeetingSchemas.Answered {
+        guard let attendee = view.attendee else { throw Problem.notFound() }
+        if let occurrence, MeetingTimetable(view.meeting).occurrence(at: occurrence) == nil {
+            throw Problem.invalid(parameter: "occurrence", "must be an occurrence of the meeting")
+        }
+        return MeetingSchemas.Answered(attendee: attendee, meeting: view.meeting, occurrence: occurrence)
+    }
+}
+
+extension Call {
+    fileprivate var tokenCaller: MeetingCaller { .token(context.parameters.get("token") ?? "") }
+}
+
+extension Endpoint {
+    package static let inviteAttendees = Endpoint.post("/v1/meetings/{meeting}/attendees")
+}
+
+extension GuestLimitReached: ProblemConvertible {
+    package var problem: Problem {
+        var problem = Problem.rateLimited(retryAfterSeconds: max(1, Int(wait.components.seconds)))
+        problem.detail = "This would exceed the number of guests that one user can invite in a day. Nobody was invited."
+        return problem
+    }
+}

@@ -1,0 +1,342 @@
+package import APIKit
+internal import APIPlatform
+internal import DomainMeetings
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// `/v1/meetings`: meetings and their occurrences.
+struct MeetingRoutes: RouteGroup {
+    static let title = "Meetings"
+    static let about = """
+        A meeting happens once or repeats by a rule, at the same local time. The managers and owners of its \
+        organization change it. The organization's members and its attendees can read it, and others get 404. It ends \
+        with its last occurrence, and is archived `meetings.archiveDays` after it ended or was cancelled.
+        """
+    static let problems = [archived, alreadyBegun, unsupportedRecurrence, capacityBelowAccepted, tooManyChanges]
+
+    static let archived = ProblemKind("archived", 409, "The resource is archived and cannot be changed.")
+    private static let alreadyBegun = ProblemKind("already-begun", 409, "The meeting has begun.")
+    static let unsupportedRecurrence = ProblemKind(
+        "unsupported-recurrence",
+        422,
+        "The recurrence rule is not supported."
+    )
+    private static let capacityBelowAccepted = ProblemKind(
+        "capacity-below-accepted",
+        409,
+        "More attendees than that have accepted."
+    )
+    private static let tooManyChanges = ProblemKind(
+        "too-many-changes",
+        409,
+        "Too many occurrences differ from the rule."
+    )
+
+    /// Fits the longest agenda and minutes, with every character escaped as a surrogate pair.
+    private static let bodyBytesLimit = 1_280 << 10
+
+    private static let organization = QueryParameter(
+        "organizationId",
+        .id(OrganizationID.self),
+        "Only meetings of this organization."
+    )
+    private static let event = QueryParameter("eventId", .id(EventID.self), "Only meetings of this event.")
+    private static let status = QueryParameter(
+        "status",
+        .choice(Meeting.Status.self),
+        "Only meetings with this status."
+    )
+    private static let from = QueryParameter("from", .time, "Only occurrences that end after this time.")
+    private static let to = QueryParameter("to", .time, "Only occurrences that start before this time.")
+    private static let words = QueryParameter(
+        "q",
+        .text(1...200),
+        "Only meetings with all these words in their name, agendas or minutes. Ignores case and accents."
+    )
+    private static let occurrence: [String: Schema] = ["occurrence": MeetingTimeRule().schema]
+
+    private let meetings: Meetings
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        meetings = platform.meetings
+    }
+
+    var routes: [Route] { ofAll + ofOne + steps + ofOccurrences + ofFollowing }
+
+    private var ofAll: [Route] {
+        [
+            Route(
+                .get("/v1/meetings"),
+                "Lists the meetings that the caller can read, newest first.",
+                details: """
+                    `from` and `to` select meetings with an occurrence in that period. With a filter, a page may be \
+                    short or empty and still have a `nextCursor`.
+                    """,
+                for: .users,
+                query: [Self.organization, Self.event, Self.status, Self.from, Self.to, Self.words],
+                reply: .page(MeetingSchemas.meeting)
+            ) { call in
+                var filter = MeetingFilter()
+                filter.organization = try call.parameter(Self.organization)
+                filter.event = try call.parameter(Self.event)
+                filter.statuses = try call.parameter(Self.status).map { [$0] }
+                (filter.from, filter.to) = try Self.period(of: call)
+                filter.words = try call.parameter(Self.words)
+                return try await meetings.list(filter, for: call.user(), call.page)
+            },
+            Route(
+                .createMeeting,
+                "Creates a meeting.",
+                details: """
+                    `recurrence` is a daily, weekly, monthly or yearly RRULE (RFC 5545) with at most one occurrence a day.
+                    """,
+                for: .users,
+                key: .optional,
+                bodyBytesLimit: Self.bodyBytesLimit,
+                body: NewMeetingBody.read,
+                reply: .recorded(MeetingSchemas.meeting, hasVersion: true),
+                problems: [Self.unsupportedRecurrence, .upgradeNotFinished]
+            ) { call in
+                try await meetings.create(
+                    call.body.details(),
+                    for: call.body.owner(for: call.user()),
+                    by: call.user(),
+                    once: call.key,
+                    answer: MeetingSchemas.created
+                )
+            },
+        ]
+    }
+
+    private var ofOne: [Route] {
+        let reply = Reply<MeetingView>.tagged(MeetingSchemas.meeting) { $0.version }
+        return [
+            Route(.get("/v1/meetings/{meeting}"), "Returns a meeting.", for: .users(foreign: 404), reply: reply) {
+                call in
+                try await meetings.view(as: call.meetingCaller())
+            },
+            Route(
+                .patch("/v1/meetings/{meeting}"),
+                "Changes a whole meeting.",
+                details: """
+                    A new time keeps the answers and marks them as `outdated`. Single occurrences keep their changes if \
+                    their dates stay in the series. Once the meeting has begun, start, time zone and rule are fixed \
+                    except for `COUNT` and `UNTIL`. After it has ended or was cancelled, only `agenda`, `minutes` and \
+                    `attachmentIds` change, unless the change adds a coming occurrence or corrects a mistyped date.
+                    """,
+                for: .users(foreign: 404),
+                hasVersion: true,
+                bodyBytesLimit: Self.bodyBytesLimit,
+                body: MeetingPatch.read,
+                reply: reply,
+                problems: [.illegalTransition, .upgradeNotFinished] + Self.problems
+            ) { call in
+                try await meetings.change(call.id("meeting"), seen: call.version, by: call.user(), call.body.edit())
+            },
+        ]
+    }
+
+    private var steps: [Route] {
+        let reply = Reply.recorded(MeetingSchemas.meeting, statuses: [200])
+        return [
+            Route(
+                .cancelMeeting,
+                "Cancels a meeting, and notifies its attendees.",
+                details: "Repeating it changes nothing. Admins can cancel any meeting.",
+                for: .users(foreign: 404),
+                key: .optional,
+                isBodyOptional: true,
+                body: Self.reason,
+                reply: reply,
+                problems: [.illegalTransition, Self.archived, .upgradeNotFinished]
+            ) { call in
+                try await meetings.take(
+                    .cancel,
+                    of: call.id("meeting"),
+                    reason: call.body,
+                    by: call.user(),
+                    isAdmin: call.actor().isAdmin,
+                    once: call.key,
+                    answer: MeetingSchemas.changed
+                )
+            },
+            Route(
+                .archiveMeeting,
+                "Archives a meeting that has ended or was cancelled.",
+                details: "Repeating it changes nothing.",
+                for: .users(foreign: 404),
+                key: .optional,
+                reply: reply,
+                problems: [.illegalTransition, Self.archived]
+            ) { call in
+                try await meetings.take(
+                    .archive,
+                    of: call.id("meeting"),
+                    by: call.user(),
+                    once: call.key,
+                    answer: MeetingSchemas.changed
+                )
+            },
+            moderation("hide", "Hides a meeting from its attendees, and stops its mail. Idempotent."),
+            moderation("show", "Shows a hidden meeting to its attendees again. Idempotent."),
+        ]
+    }
+
+    @Sendable private static func reason(_ body: inout Body) -> String? {
+        body.optional("reason", .text(MeetingLimits.reasonCharacters), "Shown to the attendees.")
+    }
+
+    private func moderation(_ step: String, _ summary: String) -> Route {
+        Route(
+            .post("/v1/meetings/{meeting}/" + step),
+            summary,
+            for: .admins,
+            reply: .nothing,
+            problems: [.upgradeNotFinished]
+        ) { call in
+            try await meetings.setHidden(step == "hide", call.id("meeting"), call.actor())
+        }
+    }
+
+    private var ofFollowing: [Route] {
+        let path = "/v1/meetings/{meeting}/occurrences/{occurrence}/following"
+        let reply = Reply<MeetingView>.tagged(MeetingSchemas.meeting) { $0.version }
+        return [
+            Route(
+                .patch(path),
+                "Changes a coming occurrence and all that follow it.",
+                details: """
+                    The series ends before this occurrence, and a new meeting with the same attendees continues it. \
+                    Returns the meeting that has these occurrences afterwards.
+                    """,
+                for: .users(foreign: 404),
+                hasVersion: true,
+                texts: Self.occurrence,
+                bodyBytesLimit: Self.bodyBytesLimit,
+                body: MeetingPatch.read,
+                reply: reply,
+                problems: [.illegalTransition, .upgradeNotFinished] + Self.problems
+            ) { call in
+                try await meetings.change(
+                    from: call.occurrence(),
+                    of: call.id("meeting"),
+                    seen: call.version,
+                    by: call.user(),
+                    call.body.edit()
+                )
+            },
+            Route(
+                .delete(path),
+                "Ends a series before a coming occurrence, or cancels it if that is its first.",
+                for: .users(foreign: 404),
+                hasVersion: true,
+                texts: Self.occurrence,
+                reply: reply,
+                problems: [.illegalTransition, Self.archived, Self.alreadyBegun, Self.tooManyChanges]
+            ) { call in
+                try await meetings.cancel(
+                    from: call.occurrence(),
+                    of: call.id("meeting"),
+                    seen: call.version,
+                    by: call.user()
+                )
+            },
+        ]
+    }
+
+    private var ofOccurrences: [Route] {
+        typealias Found = (meeting: MeetingView, occurrence: OccurrenceView)
+        let path = "/v1/meetings/{meeting}/occurrences"
+        let reply = Reply<Found>.tagged(MeetingSchemas.occurrence.of { $0.occurrence }) { $0.meeting.version }
+        return [
+            Route(
+                .get(path),
+                "Lists a meeting's occurrences by start, including cancelled ones.",
+                for: .users(foreign: 404),
+                query: [Self.from, Self.to],
+                reply: .page(MeetingSchemas.occurrence)
+            ) { call in
+                let (from, to) = try Self.period(of: call)
+                return try await meetings.occurrences(as: call.meetingCaller(), from: from, to: to, call.page)
+            },
+            Route(
+                .get(path + "/{occurrence}"),
+                "Returns one occurrence, with the meeting's ETag.",
+                for: .users(foreign: 404),
+                texts: Self.occurrence,
+                reply: reply
+            ) { call in
+                try await meetings.occurrence(call.occurrence(), as: call.meetingCaller())
+            },
+            Route(
+                .patch(path + "/{occurrence}"),
+                "Moves, changes, cancels or restores one occurrence.",
+                details: "Takes and returns the meeting's ETag. `null` makes a member follow the meeting again.",
+                for: .users(foreign: 404),
+                hasVersion: true,
+                texts: Self.occurrence,
+                bodyBytesLimit: Self.bodyBytesLimit,
+                body: OccurrencePatch.read,
+                reply: reply,
+                problems: [
+                    .illegalTransition, Self.archived, Self.alreadyBegun, Self.tooManyChanges, .upgradeNotFinished,
+                ]
+            ) { call in
+                try await meetings.change(
+                    call.occurrence(),
+                    of: call.id("meeting"),
+                    seen: call.version,
+                    by: call.user(),
+                    call.body.apply
+                )
+            },
+        ]
+    }
+
+    private static func period(of call: Call<Void>) throws(Problem) -> (Instant?, Instant?) {
+        let (start, end) = (try call.parameter(from), try call.parameter(to))
+        if let start, let end, end < start { throw .invalid(parameter: "to", "must not be before from") }
+        return (start, end)
+    }
+}
+
+extension Call {
+    func meetingCaller() throws(Problem) -> MeetingCaller { .user(try user(), of: try id("meeting")) }
+
+    fileprivate func occurrence() throws(Problem) -> LocalDateTime {
+        // Clients may escape the colon.
+        let text = (context.parameters.get("occurrence") ?? "").replacing("%3A", with: ":").replacing("%3a", with: ":")
+        guard let time = LocalDateTime(text) else { throw .notFound() }
+        return time
+    }
+}
+
+extension Reply {
+    /// A value with a version in `ETag`. It never answers 304, because the times of a meeting move on without a new
+    /// version.
+    fileprivate static func tagged(
+        _ responseSchema: ResponseSchema<Result>,
+        _ version: @escaping @Sendable (Result) -> Timestamp
+    ) -> Reply {
+        let found = ResponseDescription(
+            status: 200,
+            about: "The resource.",
+            schema: responseSchema.schema,
+            headers: [.eTag]
+        )
+        return Reply([found]) { result, context in
+            var headers = Caching.never.headers
+            headers[.eTag] = Versions.tag(version(result))
+            guard context.request.isRead else { return .json(responseSchema.text(result), headers: headers) }
+            return try .json(responseSchema.text(result), headers: headers, in: context.budget)
+        }
+    }
+}
+
+extension Endpoint {
+    package static let createMeeting = Endpoint.post("/v1/meetings")
+    package static let cancelMeeting = Endpoint.post("/v1/meetings/{meeting}/cancel")
+    package static let archiveMeeting = Endpoint.post("/v1/meetings/{meeting}/archive")
+}

@@ -1,0 +1,25 @@
+internal import APIFrame
+internal import APIPlatform
+internal import DomainMeetings
+
+extension MeetingsCapability: PageProvider {
+    static let menuEntries: [MenuEntry] = [
+        MenuEntry(
+            trKey("Meetings"),
+            "/meetings",
+            in: .account,
+            rank: 50,
+            covering: ["/meetings/", "/account/calendar"]
+        ) { context in
+            try await context.hasAny { try await context.platform.meetings.list(MeetingFilter(), for: $0, $1) }
+        },
+        MenuEntry("Meetings", "/meetings?organization={organization}", in: .more, rank: 20, role: .member),
+        MenuEntry("Meetings", "/console/meetings", in: .moderation, rank: 30),
+    ]
+}
+
+extension MeetingsCapability: NoticeLinkProvider {
+    static func link(to subject: NoticeSubject, kind: String) -> String? {
+        subject.type == "meeting" ? "/meetings/\(subject.id)" : nil
+    }
+}

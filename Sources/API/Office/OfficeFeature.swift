@@ -1,0 +1,12 @@
+package import APIFrame
+
+package enum OfficeFeature: PageFeature {
+    package static let files = EmbeddedFiles.all
+    package static let pageGroups: [any PageGroup.Type] = [
+        AttachmentPages.self, AttendeePages.self, AttendeeReplyPages.self, CalendarPages.self, FeedbackPages.self,
+        MeetingEditorPages.self, MeetingListPages.self, MeetingModerationPages.self, MeetingPages.self,
+        InvitationFilePages.self, OccurrencePages.self, QueryEditorPages.self, ReportPages.self,
+        ReportSchedulePages.self, SupportAdminPages.self, SupportCasePages.self, SupportIntakePages.self,
+        SupportListPages.self, SupportVisitorPages.self,
+    ]
+}

@@ -1,0 +1,55 @@
+package import APIKit
+package import APIPlatform
+package import DomainQueries
+internal import HTTPTypes
+
+extension QueriesCapability: RouteProvider {
+    package static let routeGroups: [any RouteGroup.Type] = [QueryRoutes.self]
+}
+
+extension Platform {
+    package var queries: Queries { registry[Queries.self] }
+}
+
+extension Endpoint {
+    package static let runQuery = Endpoint.post("/v1/queries")
+}
+
+struct QueryRoutes: RouteGroup {
+    static let title = "Queries"
+    static let about = """
+        A small, read-only language in the style of SQL, over the tables `gifts`, `tickets`, `refunds`, `movements` \
+        and `answers` of one organization. Example: `select month(at) as month, currency, sum(amount) as given from \
+        gifts group by month(at), currency order by month`.
+        """
+    static let problems = [ProblemKind.invalidQuery] + QueryLimitError.allCases.map(\.kind)
+
+    private let queries: Queries
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        queries = platform.queries
+    }
+
+    var routes: [Route] {
+        [
+            Route(
+                .runQuery,
+                "Runs a query and returns its rows. For the organization's managers and owners.",
+                details: """
+                    Reads one snapshot and changes nothing, so a repeated request runs again. The limits are 1,000 \
+                    rows, 10,000 groups or sorted rows, and 5 seconds. Results are never truncated: create a report \
+                    for larger ones.
+                    """,
+                for: .users,
+                bodyBytesLimit: QuerySchemas.bodyBytesLimit,
+                body: QuerySchemas.Request.read,
+                reply: .value(QuerySchemas.result),
+                problems: Self.problems + [.forbidden]
+            ) { call in
+                let user = try call.user()
+                return try await queries.run(call.body.query, call.body.scope(for: user), by: user)
+            }
+        ]
+    }
+}

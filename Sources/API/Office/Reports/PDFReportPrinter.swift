@@ -1,0 +1,28 @@
+package import APIPlatform
+internal import DomainReports
+internal import PDF
+
+/// Renders reports on the thread for long documents.
+package struct PDFReportPrinter: ReportPrinter {
+    package let letterheads: DocumentLetterheads
+
+    package init(letterheads: DocumentLetterheads) {
+        self.letterheads = letterheads
+    }
+
+    func print(_ report: PrintableReport) async throws -> [UInt8]? {
+        let table = TableDocument(
+            title: report.title,
+            notes: report.notes,
+            columns: report.columns.map { TableDocument.Column($0.name, isFigure: $0.isFigure) },
+            rows: report.rows
+        )
+        let letterhead = try await letterheads.printable(report.letterhead)
+        let document = table.document(on: letterhead, madeAt: Int64(report.time.milliseconds))
+        do {
+            return try await DocumentRenderer.background.print(report.isTest ? document.markedAsTest() : document).bytes
+        } catch RenderError.noFonts {
+            return nil
+        }
+    }
+}

@@ -1,0 +1,220 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import DomainQueries
+internal import DomainReports
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// Writes, previews and saves queries.
+struct QueryEditorPages: PageGroup {
+    private static let previewRows = 20
+    private static let example = """
+        select month(at) as month, currency, count(*) as gifts, sum(amount) as given
+        from all_gifts
+        where at >= :from and at < :to
+        group by month(at), currency
+        order by month
+        """
+
+    private let lookup: ReportLookup
+    private var platform: Platform { lookup.platform }
+    private var definitions: ReportDefinitions { platform.reportDefinitions }
+
+    init?(_ services: PageServices) {
+        guard let lookup = ReportLookup(services) else { return nil }
+        self.lookup = lookup
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/reports/of/{organization}/queries", for: .users, show: showAll),
+            PageRoute("/reports/of/{organization}/queries/new", for: .users, show: showEditor, send: submit),
+            PageRoute("/report-definitions/{definition}", for: .users, show: showEditor, send: submit),
+        ]
+    }
+
+    // MARK: List
+
+    private struct Link: Sendable {
+        let address: String
+        let title: String
+        var version: String?
+    }
+
+    private struct All: Sendable {
+        let new: String
+        let saved: [Link]
+        let defaults: [Link]
+    }
+
+    @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
+        let organization: OrganizationID = try call.id("organization")
+        let saved = try await definitions.all(of: organization, for: call.user())
+        let new = ReportList.queries.path(organization) + "/new"
+        try await lookup.enter(organization, call)
+        let view = All(
+            new: new,
+            saved: saved.map {
+                Link(address: "/report-definitions/\($0.id)", title: $0.name, version: "\($0.version)")
+            },
+            defaults: DefaultReport.allCases.map { Link(address: "\(new)?copy=\($0.rawValue)", title: $0.title) }
+        )
+        return .page("report-queries", view, title: "Queries")
+    }
+
+    // MARK: Editor
+
+    /// What the editor is open for.
+    private struct Subject {
+        let organization: OrganizationID
+        /// Nil for a new query.
+        let saved: Stored<ReportDefinition>?
+    }
+
+    private func subject(_ call: PageCall) async throws -> Subject {
+        if call.part("definition").isEmpty { return Subject(organization: try call.id("organization"), saved: nil) }
+        let saved = try await definitions.definition(call.id("definition"), for: call.user())
+        return Subject(organization: saved.record.organization, saved: saved)
+    }
+
+    private struct Editor: Sendable {
+        let headline: String
+        let isSaved: Bool
+        let wasJustSaved: Bool
+        let excerpt: QueryExcerpt?
+        let warnings: [String]
+        let preview: QueryPreviewView?
+        let tables = QueryTableView.all
+    }
+
+    @Sendable private func showEditor(_ call: PageCall) async throws -> PageReply {
+        try await editor(subject(call), call, preview: nil)
+    }
+
+    private func editor(_ subject: Subject, _ call: PageCall, preview: ReportPreview?) async throws -> PageReply {
+        let isOrganizer = try await lookup.enter(subject.organization, call)
+        guard isOrganizer else { throw Problem.forbidden }
+        var form = call.form
+        let copied = call.query["copy"].flatMap { DefaultReport(rawValue: $0) }
+        // Positions refer to the trimmed text, so that is what the field shows.
+        if let text = form.text("query") { form.put(text, for: "query") }
+        form.suggest(subject.saved?.record.query ?? copied?.query ?? Self.example, for: "query")
+        form.suggest(subject.saved?.record.name, for: "name")
+        form.suggestReportZone(try await lookup.zone(of: subject.organization))
+        // After a conflict, saving again overwrites the other change.
+        if let saved = subject.saved, form.text("version") == nil || form.notice == Self.changedMeanwhile {
+            form.put("\(saved.version.rawValue)", for: "version")
+        }
+        let warnings = preview?.warnings ?? form.text("query").flatMap { try? QueryPlan($0).warnings } ?? []
+        let view = Editor(
+            headline: subject.saved?.record.name ?? "New query",
+            isSaved: subject.saved != nil,
+            wasJustSaved: call.request.isRead && call.query["saved"] != nil,
+            excerpt: form.text("query").flatMap(QueryExcerpt.init(ofMistakeIn:)),
+            warnings: warnings.map(\.detail),
+            preview: preview.map(QueryPreviewView.init)
+        )
+        return .page("report-editor", view, title: view.headline, form: form)
+    }
+
+    private static let changedMeanwhile =
+        "Someone else has changed this query. Save again to overwrite their changes"
+
+    @Sendable private func submit(_ call: PageCall) async throws -> PageReply {
+        let subject = try await subject(call)
+        let step = call.form.text("step")
+        if step == "delete", let saved = subject.saved {
+            try await definitions.delete(saved.record.id, by: call.user())
+            return .redirect(ReportList.queries.path(subject.organization))
+        }
+        let isSaving = step == "save" || step == "schedule"
+        let zone = try await lookup.zone(of: subject.organization)
+        let (query, name, options) = try call.read { form in
+            (
+                Self.readQuery(&form),
+                isSaving ? form.required("name", "Name", .text(ReportDefinition.nameCharacters)) : "",
+                ReportForm.read(&form, defaultZone: zone, now: platform.services.now)
+            )
+        }
+        if isSaving { return try await save(query, as: name, subject, thenSchedule: step == "schedule", call) }
+        guard step == "download" else { return try await preview(query, options, subject, call) }
+        let unchanged = subject.saved.flatMap { $0.record.query == query ? ReportSource.definition($0.record.id) : nil }
+        return try await options.request(unchanged ?? .query(query), of: subject.organization, call, platform)
+    }
+
+    private static func readQuery(_ form: inout Form) -> String {
+        guard let text = form.text("query") else { return form.required("query", "Query", QueryTextRule()) }
+        do {
+            _ = try QueryPlan(text)
+        } catch {
+            form.refuse("query", "Query", "Line \(error.line), column \(error.column): \(error.detail)")
+        }
+        return text
+    }
+
+    private func preview(
+        _ query: String,
+        _ options: ReportForm,
+        _ subject: Subject,
+        _ call: PageCall
+    ) async throws
+        -> PageReply
+    {
+        let scope = QueryScope(
+            organization: subject.organization,
+            from: options.from,
+            to: options.to,
+            timeZone: options.zone.name
+        )
+        do {
+            let preview = try await platform.reports.preview(query, scope, rows: Self.previewRows, by: call.user())
+            return try await editor(subject, call, preview: preview)
+        } catch let limit as QueryLimitError {
+            let advice = limit == .sumTooLarge ? "" : " “Create the report” has higher limits than the preview."
+            throw FormRejection(form: call.form.withNotice(limit.detail + advice))
+        }
+    }
+
+    private func save(
+        _ query: String,
+        as name: String,
+        _ subject: Subject,
+        thenSchedule: Bool,
+        _ call: PageCall
+    )
+        async throws -> PageReply
+    {
+        let scheduleForm = ReportList.schedules.path(subject.organization) + "/new?report="
+        guard let saved = subject.saved?.record else {
+            let next = thenSchedule ? scheduleForm : "/report-definitions/"
+            return try await call.create(.createReportDefinition, "We are saving your query", thenOpen: next) { key in
+                try await definitions.create(
+                    name: name,
+                    query: query,
+                    in: subject.organization,
+                    by: call.user(),
+                    once: key,
+                    answer: ReportSchemas.saved
+                )
+            }
+        }
+        guard let seen = call.form.text("version").flatMap({ UInt64($0) }) else { throw Problem.preconditionRequired }
+        do {
+            // A double click finds the change made.
+            if (saved.name, saved.query) != (name, query) {
+                _ = try await definitions.change(
+                    saved.id,
+                    name: name,
+                    query: query,
+                    seen: Timestamp(seen),
+                    by: call.user()
+                )
+            }
+        } catch let error as DomainError where error.kind == .stale {
+            throw FormRejection(form: call.form.withNotice(Self.changedMeanwhile), status: 412)
+        }
+        return .redirect(thenSchedule ? scheduleForm + saved.id.description : "/report-definitions/\(saved.id)?saved")
+    }
+}

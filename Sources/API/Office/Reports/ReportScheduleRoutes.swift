@@ -1,0 +1,85 @@
+internal import APIKit
+internal import APIPlatform
+internal import DomainReports
+
+struct ReportScheduleRoutes: RouteGroup {
+    static let title = "Report schedules"
+    static let about = """
+        A schedule makes one report for each future occurrence of a recurrence, and notifies each recipient once. \
+        After an outage, the last 31 missed occurrences are caught up. It pauses itself if its owner is no longer a \
+        manager or owner of the organization, and after five failed reports in a row.
+        """
+    static let problems = [tooMany]
+
+    private static let tooMany = ProblemKind("too-many-schedules", 409, "The organization has too many schedules.")
+
+    private let schedules: ReportSchedules
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        schedules = platform.reportSchedules
+    }
+
+    var routes: [Route] { ofAll + ofOne }
+
+    private var ofAll: [Route] {
+        [
+            Route(
+                .get("/v1/report-schedules"),
+                "Lists an organization's schedules, oldest first.",
+                for: .users,
+                query: [ReportBodies.organization],
+                reply: .page(ReportSchemas.schedule.stored)
+            ) { call in
+                try await schedules.list(of: call.parameter(ReportBodies.organization), for: call.user(), call.page)
+            },
+            Route(
+                .createReportSchedule,
+                "Creates a schedule. For the organization's managers and owners.",
+                for: .users,
+                key: .optional,
+                bodyBytesLimit: QuerySchemas.bodyBytesLimit,
+                body: ReportBodies.schedule,
+                reply: .recorded(ReportSchemas.schedule, hasVersion: true),
+                problems: [.invalidQuery, MeetingRoutes.unsupportedRecurrence, .upgradeNotFinished, Self.tooMany]
+            ) { call in
+                try await schedules.create(call.body, by: call.user(), once: call.key, answer: ReportSchemas.scheduled)
+            },
+        ]
+    }
+
+    private var ofOne: [Route] {
+        let path = "/v1/report-schedules/{schedule}"
+        return [
+            Route(
+                .get(path),
+                "Returns a schedule.",
+                for: .users(foreign: 404),
+                reply: .stored(ReportSchemas.schedule.stored)
+            ) { call in
+                try await schedules.schedule(call.id("schedule"), for: call.user())
+            },
+            Route(
+                .patch(path),
+                "Changes, pauses or resumes a schedule.",
+                details: "The caller becomes its owner. Occurrences that passed during a pause get no report.",
+                for: .users(foreign: 404),
+                hasVersion: true,
+                bodyBytesLimit: QuerySchemas.bodyBytesLimit,
+                body: ReportBodies.scheduleChange,
+                reply: .stored(ReportSchemas.schedule.stored),
+                problems: [.invalidQuery, MeetingRoutes.unsupportedRecurrence, .upgradeNotFinished]
+            ) { call in
+                try await schedules.change(call.id("schedule"), call.body, seen: call.version, by: call.user())
+            },
+            Route(
+                .delete(path),
+                "Deletes a schedule. Its reports remain.",
+                for: .users(foreign: 404),
+                reply: .nothing
+            ) { call in
+                try await schedules.delete(call.id("schedule"), by: call.user())
+            },
+        ]
+    }
+}

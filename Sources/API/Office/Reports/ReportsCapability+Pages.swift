@@ -1,0 +1,40 @@
+internal import APIFrame
+internal import APIPlatform
+internal import DomainReports
+
+extension ReportsCapability: PageProvider {
+    static let menuEntries: [MenuEntry] = [
+        MenuEntry(
+            "Reports",
+            "/reports/of/{organization}",
+            in: .reports,
+            rank: 0,
+            role: .member,
+            covering: ["/reports/{report}"]
+        ),
+        MenuEntry(
+            "Queries",
+            "/reports/of/{organization}/queries",
+            in: .reports,
+            rank: 10,
+            covering: ["/report-definitions"]
+        ),
+        MenuEntry(
+            "Schedules",
+            "/reports/of/{organization}/schedules",
+            in: .reports,
+            rank: 20,
+            covering: ["/report-schedules"]
+        ),
+    ]
+}
+
+extension Menu {
+    fileprivate static let reports = Menu("Reports", in: .money, rank: 30)
+}
+
+extension ReportsCapability: NoticeLinkProvider {
+    static func link(to subject: NoticeSubject, kind: String) -> String? {
+        subject.type == "report" ? "/reports/\(subject.id)" : nil
+    }
+}

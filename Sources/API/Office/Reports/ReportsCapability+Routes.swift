@@ -1,0 +1,21 @@
+package import APIKit
+package import APIPlatform
+package import DomainReports
+
+extension ReportsCapability: RouteProvider {
+    package static let routeGroups: [any RouteGroup.Type] = [
+        ReportRoutes.self, ReportDefinitionRoutes.self, ReportScheduleRoutes.self,
+    ]
+}
+
+extension Platform {
+    package var reports: Reports { registry[Reports.self] }
+    package var reportDefinitions: ReportDefinitions { registry[ReportDefinitions.self] }
+    package var reportSchedules: ReportSchedules { registry[ReportSchedules.self] }
+}
+
+extension Endpoint {
+    package static let requestReport = Endpoint.post("/v1/reports")
+    package static let createReportDefinition = Endpoint.post("/v1/report-definitions")
+    package static let createReportSchedule = Endpoint.post("/v1/report-schedules")
+}

@@ -1,0 +1,24 @@
+internal import APIFrame
+internal import APIPlatform
+internal import DomainSupport
+
+extension SupportCapability: PageProvider {
+    static let menuEntries: [MenuEntry] = [
+        // Everybody else finds it in the footer.
+        MenuEntry(trKey("Support"), "/support", in: .account, rank: 70, covering: ["/support/"]) {
+            $0.actor?.roles.handlesCases == true
+        },
+        MenuEntry("Ask support", "/support/new?organizationId={organization}", in: .more, rank: 80),
+        MenuEntry("Support agents", "/console/support", in: .consolePeople, rank: 20),
+    ]
+}
+
+extension SupportCaseID {
+    var page: String { "/support/cases/\(self)" }
+}
+
+extension SupportCapability: NoticeLinkProvider {
+    static func link(to subject: NoticeSubject, kind: String) -> String? {
+        subject.type == "case" ? "/support/cases/\(subject.id)" : nil
+    }
+}

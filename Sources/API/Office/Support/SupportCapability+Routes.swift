@@ -1,0 +1,44 @@
+package import APIKit
+package import APIPlatform
+package import DomainSupport
+internal import MailParsing
+
+extension SupportCapability: RouteProvider, ProblemProvider {
+    package static let routeGroups: [any RouteGroup.Type] = [
+        SupportCaseRoutes.self, SupportIntakeRoutes.self, SupportTeamRoutes.self, InboundRoutes.self,
+    ]
+    package static let problems: [ProblemKind] = [
+        .alreadyClaimed, .notMergeable, .alreadyRated, .notClosed, .caseFull, .tooManyCases, .requesterFixed,
+    ]
+}
+
+extension Platform {
+    package var supportCases: SupportCases { registry[SupportCases.self] }
+    package var supportTeams: SupportTeams { registry[SupportTeams.self] }
+    package var supportInbound: SupportInbound { registry[SupportInbound.self] }
+
+    package func releaseHeldMail(_ id: SupportCaseID, by actor: Actor) async throws -> SupportCase {
+        try await supportInbound.release(id, by: actor) { InboundMessage(try await .parsing($0), original: $0) }
+    }
+}
+
+extension ProblemKind {
+    package static let alreadyClaimed = ProblemKind("already-claimed", 409, "Another agent has the case.")
+    static let notMergeable = ProblemKind("not-mergeable", 409, "The cases cannot be merged.")
+    static let requesterFixed = ProblemKind("requester-fixed", 409, "The case cannot get another requester.")
+    static let notClosed = ProblemKind("not-closed", 409, "Only a closed case can be rated.")
+    static let tooManyCases = ProblemKind("too-many-cases", 409, "The caller has raised too many cases today.")
+    static let caseFull = ProblemKind("case-full", 409, "The case holds no more messages.")
+}
+
+extension Endpoint {
+    package static let raiseCase = Endpoint.post("/v1/support/cases")
+    package static let postCaseMessage = Endpoint.post("/v1/support/cases/{case}/messages")
+    package static let logCall = Endpoint.post("/v1/support/calls")
+    package static let mergeCase = Endpoint.post("/v1/support/cases/{case}/merge")
+    package static let rateCase = Endpoint.post("/v1/support/cases/{case}/rating")
+
+    package static func caseStep(_ step: SupportCases.Step) -> Endpoint {
+        .post("/v1/support/cases/{case}/\(step.rawValue)")
+    }
+}

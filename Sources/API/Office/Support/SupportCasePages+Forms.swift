@@ -1,0 +1,151 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import DomainSupport
+internal import KVStore
+
+extension SupportCasePages {
+    /// All forms of a case's page post to it, and name what they do in `step`.
+    @Sendable func send(_ call: PageCall) async throws -> PageReply {
+        let actor = try call.actor()
+        let reader = try await cases.read(call.id("case"), for: actor)
+        let id = reader.record.id
+        switch call.form.text("step") ?? "" {
+        case "message":
+            try await post(call, reader)
+            return .redirect((reader.record.mergedInto ?? id).page + "#reply")
+        case "edit": try await edit(id, call)
+        case "merge": return .redirect(try await merge(reader, call).page)
+        case "requester": try await setRequester(reader, call)
+        case "erase": try await erase(reader, call)
+        case "rate": try await rate(id, call)
+        case let name:
+            guard let step = SupportCases.Step(rawValue: name) else {
+                throw FormRejection(form: call.form.withNotice("Please choose an action"))
+            }
+            try await take(step, id, call)
+        }
+        return .redirect(id.page)
+    }
+
+    private func post(_ call: PageCall, _ reader: SupportCaseReader) async throws {
+        let (actor, id) = (try call.actor(), reader.record.id)
+        let post = try call.read { form in
+            SupportCases.Post(
+                text: form.supportText(tr("Your message")),
+                isInternal: form.text("to") == "note",
+                attachments: form.attachmentIDs,
+                then: form.text("then").flatMap(SupportCases.Step.init)
+            )
+        }
+        // Two agents should not answer a new case without knowing of each other.
+        if reader.role == .agent, !post.isInternal, call.form.text("seen-assignee") == nil,
+            let other = reader.record.assignee, other != actor.user
+        {
+            let advice = "Your text is still below: send it anyway, or leave it as an internal note."
+            throw try await takenFirst(by: other, advice, call)
+        }
+        let fields = JSONInput.supportFields(["text", "to", "then"], of: call.form)
+        let key = try call.key(for: Endpoint.postCaseMessage.with(id), choosing: fields)
+        _ = try await call.runIdempotent {
+            try await cases.post(post, to: id, by: actor, once: key, answer: SupportSchemas.posted)
+        }
+    }
+
+    private func take(_ step: SupportCases.Step, _ id: SupportCaseID, _ call: PageCall) async throws {
+        let (actor, key) = (try call.actor(), try call.key(for: Endpoint.caseStep(step).with(id), nil))
+        do {
+            _ = try await call.runIdempotent {
+                try await cases.take(step, in: id, by: actor, once: key, answer: SupportSchemas.changed)
+            }
+        } catch let error as DomainError where error.matches(.alreadyClaimed) {
+            throw try await takenFirst(by: error.possible.first.flatMap { UserID($0) }, "", call)
+        }
+    }
+
+    private func takenFirst(by other: UserID?, _ advice: String, _ call: PageCall) async throws -> FormRejection {
+        let name = try await SupportNames([other], platform.services.database.snapshot()).agent(other)
+        return FormRejection(
+            form: call.form.renewed().withNotice("\(name) took this case first. \(advice)"),
+            status: 409
+        )
+    }
+
+    /// Applies only the fields that the agent changed. Every message changes the case's version, so a form that required
+    /// the version it was rendered with could hardly be sent during a chat.
+    private func edit(_ id: SupportCaseID, _ call: PageCall) async throws {
+        let isChanged = { (name: String) in call.form.text(name) != call.form.text("was-" + name) }
+        let edit = try call.read { form in
+            var edit = SupportCases.Edit()
+            if isChanged("category") {
+                edit.category = .some(form.optional("category", "Category", SupportSchemas.category))
+            }
+            if isChanged("priority") {
+                edit.priority = form.required("priority", "Priority", .choice(SupportCase.Priority.self))
+            }
+            if isChanged("team") { edit.team = form.required("team", "Team", SupportSchemas.teamName) }
+            if isChanged("assigneeId") {
+                edit.assignee = .some(form.optional("assigneeId", "Agent", IdentifierRule<UserID>()))
+            }
+            return edit
+        }
+        let actor = try call.actor()
+        try await call.repeating {
+            _ = try await cases.edit(id, edit, seen: cases.read(id, for: actor).stored.version, by: actor)
+        }
+    }
+
+    private func merge(_ reader: SupportCaseReader, _ call: PageCall) async throws -> SupportCaseID {
+        guard reader.role == .agent else { throw DomainError.forbidden }
+        let number = call.form.text("into").flatMap { UInt64($0.filter { $0 != "#" && !$0.isWhitespace }) }
+        guard let number, let target = try await reader.snapshot.supportCase(number: number)?.record.id else {
+            var form = call.form
+            form.refuse("into", "Number of the other case", "There is no case with this number.")
+            throw FormRejection(form: form)
+        }
+        let (actor, id) = (try call.actor(), reader.record.id)
+        let fields = JSONInput.supportFields(["into", "changeRequester"], of: call.form)
+        let key = try call.key(for: Endpoint.mergeCase.with(id), choosing: fields)
+        _ = try await call.runIdempotent {
+            try await cases.merge(
+                id,
+                into: target,
+                changesRequester: call.form.isTicked("changeRequester"),
+                by: actor,
+                once: key,
+                answer: SupportSchemas.changed
+            )
+        }
+        return target
+    }
+
+    private func setRequester(_ reader: SupportCaseReader, _ call: PageCall) async throws {
+        guard reader.role == .agent else { throw DomainError.forbidden }
+        let contact = try call.read { $0.supportContact() }
+        try await call.repeating {
+            _ = try await cases.setRequester(of: reader.record.id, to: contact, by: call.actor())
+        }
+    }
+
+    private func erase(_ reader: SupportCaseReader, _ call: PageCall) async throws {
+        guard reader.role == .agent else { throw DomainError.forbidden }
+        guard call.form.isTicked("confirmed") else {
+            throw FormRejection(form: call.form.withNotice("Tick the box to erase the case"))
+        }
+        try await call.repeating { try await cases.erase(reader.record.id, by: call.actor()) }
+    }
+
+    private func rate(_ id: SupportCaseID, _ call: PageCall) async throws {
+        let rating = try call.read { form in
+            SupportRating(
+                score: Int(form.required("score", tr("How did we do?"), SupportSchemas.score)),
+                comment: form.optional("comment", tr("Comment"), SupportSchemas.comment)
+            )
+        }
+        let fields = JSONInput.supportFields(["score", "comment"], of: call.form)
+        let (actor, key) = (try call.actor(), try call.key(for: Endpoint.rateCase.with(id), choosing: fields))
+        _ = try await call.runIdempotent {
+            try await cases.rate(id, rating, by: actor, once: key) { SupportSchemas.rated($0, id) }
+        }
+    }
+}

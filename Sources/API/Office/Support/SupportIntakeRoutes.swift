@@ -1,0 +1,85 @@
+internal import APIKit
+internal import APIPlatform
+internal import DomainSupport
+internal import HTTPTypes
+
+/// The ways to a case for people who do not raise it from their account.
+struct SupportIntakeRoutes: RouteGroup {
+    static let title = "Support intake"
+    static let about = "Questions of visitors, telephone calls, and inbound mail that waits for an agent's decision."
+    static let problems: [ProblemKind] = []
+
+    private static let receipt = ResponseSchema<UInt64>("SupportReceipt", [.integer("number") { Int64($0) }])
+
+    private let platform: Platform
+    private let rate: RateLimiter
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+        rate = services.supportQuestions
+    }
+
+    var routes: [Route] {
+        [
+            Route(
+                .post("/v1/support/questions"),
+                "Opens a case for a visitor without an account, who is answered by mail.",
+                details: "The same question on the same day returns the same case's number.",
+                for: .nobody,
+                rate: .addresses(rate),
+                bodyBytesLimit: SupportSchemas.bodyBytesLimit,
+                body: SupportSchemas.question,
+                reply: .value(Self.receipt, status: .accepted),
+                problems: [.upgradeNotFinished]
+            ) { call in
+                try await platform.supportInbound.ask(call.body)
+            },
+            Route(
+                .logCall,
+                "Opens a case for somebody who has telephoned.",
+                details: "For agents.",
+                for: .users,
+                key: .optional,
+                bodyBytesLimit: SupportSchemas.bodyBytesLimit,
+                body: SupportSchemas.phoneCall,
+                reply: .recorded(SupportSchemas.supportCase, hasVersion: true),
+                problems: [.upgradeNotFinished]
+            ) { call in
+                try await platform.supportCases.log(
+                    call.body,
+                    by: call.actor(),
+                    once: call.key,
+                    answer: SupportSchemas.raised
+                )
+            },
+            Route(
+                .get("/v1/support/held"),
+                "Lists the held mails, newest first.",
+                details: "For agents.",
+                for: .users,
+                reply: .page(SupportSchemas.heldMail.stored)
+            ) { call in
+                try await platform.supportInbound.held(call.page, for: call.actor())
+            },
+            Route(
+                .post("/v1/support/held/{mail}/release"),
+                "Opens a case for a held mail. Idempotent.",
+                details: "For agents.",
+                for: .users,
+                reply: .value(SupportSchemas.supportCase)
+            ) { call in
+                try await platform.releaseHeldMail(call.id("mail"), by: call.actor())
+            },
+            Route(
+                .delete("/v1/support/held/{mail}"),
+                "Deletes a held mail. Idempotent.",
+                details: "For agents.",
+                for: .users,
+                reply: .nothing
+            ) { call in
+                try await platform.supportInbound.discard(call.id("mail"), by: call.actor())
+            },
+        ]
+    }
+}

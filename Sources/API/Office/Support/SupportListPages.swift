@@ -1,0 +1,145 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import DomainSupport
+internal import KVStore
+
+/// A user's cases, the agents' queue, and the form for a new case.
+struct SupportListPages: PageGroup {
+    private static let pageSize = 100
+
+    private let platform: Platform
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/support", keeping: ["q", "view"], show: showList),
+            PageRoute("/support/new", for: .users, keeping: ["organizationId"], show: showForm, send: raise)
+                .acceptingFiles(platform.attachments),
+        ]
+    }
+
+    // MARK: Lists
+
+    private enum Tab: String, CaseIterable {
+        case open, mine, unassigned, closed, own
+
+        var text: String {
+            switch self {
+            case .open: "Open"
+            case .mine: "Mine"
+            case .unassigned: "Unassigned"
+            case .closed: "Closed"
+            case .own: "Raised by me"
+            }
+        }
+
+        func filter(for user: UserID) -> SupportCaseFilter {
+            var filter = SupportCaseFilter()
+            filter.isOwnOnly = self == .own
+            if self == .closed { filter.statuses = SupportCase.Status.allCases.filter { !$0.isActive } }
+            if self != .own, self != .closed { filter.order = .deadline }
+            if self == .mine { filter.assignee = .some(user) }
+            if self == .unassigned { filter.assignee = .some(nil) }
+            return filter
+        }
+    }
+
+    private struct ListView: Sendable {
+        let isAgent: Bool
+        let isAdmin: Bool
+        let hasHeldMail: Bool
+        let filters: [MenuLink]
+        let words: String?
+        let cases: [SupportCaseRow]
+        let more: String?
+    }
+
+    @Sendable private func showList(_ call: PageCall) async throws -> PageReply {
+        guard call.isSignedIn else { return .redirect(SupportVisitorPages.path) }
+        let actor = try call.actor()
+        let isAgent = actor.roles.handlesCases
+        let tab = isAgent ? call.form.text("view").flatMap(Tab.init) ?? .open : .own
+        let words = call.form.text("q").map { String($0.prefix(200)) }
+        var filter = words == nil ? tab.filter(for: actor.user) : SupportCaseFilter()
+        filter.words = words
+        let page = try await platform.supportCases.list(filter, for: actor, call.page(limit: Self.pageSize)).map(
+            \.record
+        )
+        let snapshot = try await platform.services.database.snapshot()
+        let tabs = Tab.allCases.map {
+            MenuLink(
+                address: "/support?view=\($0.rawValue)",
+                text: $0.text,
+                isCurrent: $0 == tab && words == nil
+            )
+        }
+        let view = ListView(
+            isAgent: isAgent,
+            isAdmin: actor.isAdmin,
+            hasHeldMail: isAgent ? try await hasHeldMail(actor) : false,
+            filters: tabs,
+            words: words,
+            cases: try await Self.rows(page.items, as: tab == .own ? .requester : .agent, viewer: actor.user, snapshot),
+            more: call.next(page).map { $0 + "&" + call.form.query(["q", "view"]) }
+        )
+        return .page("support", view, title: tr("Support"))
+    }
+
+    private func hasHeldMail(_ actor: Actor) async throws -> Bool {
+        try await !ListCursor(pageSize: 1) { try await platform.supportInbound.held($0, for: actor) }.collect(limit: 1)
+            .items.isEmpty
+    }
+
+    static func rows(
+        _ cases: [SupportCase],
+        as role: SupportRole,
+        viewer: UserID,
+        _ snapshot: Snapshot
+    ) async throws -> [SupportCaseRow] {
+        let names = try await SupportNames(cases.flatMap { [$0.requester.user, $0.assignee] }, snapshot)
+        return cases.map { SupportCaseRow($0, as: role, viewer: viewer, names, now: snapshot.timestamp.instant) }
+    }
+
+    // MARK: Raising
+
+    private struct FormView: Sendable {
+        let categories: [KeyedOption]
+        let organizations: [KeyedOption]
+    }
+
+    @Sendable private func showForm(_ call: PageCall) async throws -> PageReply {
+        let snapshot = try await platform.services.database.snapshot()
+        let ids = try await snapshot.supportOrganizations(of: call.user())
+        let organizations = try await snapshot.organizations(ids).compactMap(\.self)
+        let (category, organization) = (call.form.text("category"), call.form.text("organizationId"))
+        if let id = organization.flatMap({ OrganizationID($0) }) { try await PageScope.enter(id, call, platform) }
+        let view = FormView(
+            categories: try await platform.supportTeams.categories().map { KeyedOption($0, $0, chosen: category) },
+            organizations: organizations.map { KeyedOption("\($0.id)", $0.name, chosen: organization) }
+        )
+        return .page("support-new", view, title: tr("Contact support"))
+    }
+
+    @Sendable private func raise(_ call: PageCall) async throws -> PageReply {
+        let draft = try call.read { form in
+            SupportCases.Draft(
+                subject: form.required("subject", tr("Subject"), SupportSchemas.subject),
+                text: form.supportText(tr("What happened")),
+                category: form.optional("category", tr("Topic"), SupportSchemas.category),
+                organization: form.optional("organizationId", tr("Who is asking"), IdentifierRule<OrganizationID>()),
+                attachments: form.attachmentIDs
+            )
+        }
+        let fields = JSONInput.supportFields(["subject", "text", "category", "organizationId"], of: call.form)
+        let (user, key) = (try call.user(), try call.key(for: .raiseCase, choosing: fields))
+        let response = try await call.runIdempotent {
+            try await platform.supportCases.raise(draft, by: user, once: key, answer: SupportSchemas.raised)
+        }
+        return .redirect(try response.made(SupportCaseID.self).page)
+    }
+}

@@ -1,0 +1,9 @@
+internal import APIFrame
+internal import DomainAnalytics
+
+extension AnalyticsCapability: PageProvider {
+    static let menuEntries: [MenuEntry] = [
+        MenuEntry("Overview", "/dashboards/{organization}", in: .organization, rank: 0),
+        MenuEntry("Analytics", "/organize/{event}/analytics", in: .event, rank: 70),
+    ]
+}

@@ -1,0 +1,10 @@
+package import APIPlatform
+package import DomainAnalytics
+
+extension AnalyticsCapability: RouteProvider {
+    package static let routeGroups: [any RouteGroup.Type] = [AnalyticsRoutes.self]
+}
+
+extension Platform {
+    package var analytics: Analytics { registry[Analytics.self] }
+}

@@ -1,0 +1,82 @@
+internal import APIKit
+internal import APIPlatform
+internal import DomainAnalytics
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// The dashboard of an organization and the analytics of an event.
+struct AnalyticsRoutes: RouteGroup {
+    static let title = "Analytics"
+    static let about = """
+        Figures for the managers and owners of an organization. Each response is read from one snapshot, `at`. A user's \
+        personal organization has the user's id.
+        """
+    static let problems: [ProblemKind] = []
+
+    private let analytics: Analytics
+    private let authentication: Authentication
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        analytics = platform.analytics
+        authentication = services.sessions.authentication
+    }
+
+    var routes: [Route] {
+        [
+            Route(
+                .get("/v1/organizations/{id}/dashboard"),
+                "Returns the current figures of an organization's events.",
+                for: .users(foreign: 403),
+                reply: .value(AnalyticsSchemas.dashboard)
+            ) { call in
+                try await analytics.dashboard(of: call.id("id"), for: call.user())
+            },
+            Route(
+                .get("/v1/organizations/{id}/dashboard/feed"),
+                "Streams an organization's dashboard.",
+                details: """
+                    A `dashboard` event is sent at once, also after a reconnect, and within two seconds of each change. \
+                    Each has the whole dashboard. The feed ends if the caller is no longer an organizer.
+                    """,
+                for: .users(foreign: 403),
+                reply: Reply.events(AnalyticsSchemas.dashboard)
+            ) { call in
+                let organization: OrganizationID = try call.id("id")
+                let user = try call.user()
+                let first = try await analytics.dashboard(of: organization, for: user)
+                return Feed { client in try await follow(organization, for: user, from: first, client) }
+                    .ending(with: call.context.caller, authentication)
+            },
+            Route(
+                .get("/v1/events/{event}/analytics"),
+                "Returns an event's activity by day, its attendance, and the ages of its people.",
+                for: .users(foreign: 403),
+                reply: .value(AnalyticsSchemas.analytics)
+            ) { call in
+                try await analytics.analytics(of: call.id("event"), for: call.user())
+            },
+        ]
+    }
+
+    private func follow(
+        _ organization: OrganizationID,
+        for user: UserID,
+        from first: OrganizationDashboard,
+        _ client: FeedClient
+    ) async throws {
+        var sent: [EventFigures]?
+        try await PollingFeed.run {
+            let dashboard = sent == nil ? first : try await analytics.dashboard(of: organization, for: user)
+            guard dashboard.events != sent else { return }
+            sent = dashboard.events
+            try client.send(
+                dashboard,
+                as: AnalyticsSchemas.dashboard,
+                id: "\(dashboard.at.rawValue)",
+                event: "dashboard"
+            )
+        }
+    }
+}

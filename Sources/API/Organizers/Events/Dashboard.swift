@@ -1,0 +1,107 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIPlatform
+internal import APITickets
+internal import DomainAnalytics
+internal import KVStore
+
+/// Loads an event's dashboard data, for the initial page and for its live updates.
+struct Dashboard: Sendable {
+    private static let latestCount = 6
+    private static let chartDays = 14
+
+    let lookup: OrganizerLookup
+    let event: Event
+    let user: UserID
+    private let zone: String?
+    private let analytics: Analytics
+
+    private var platform: Platform { lookup.platform }
+
+    init(_ lookup: OrganizerLookup, _ event: Event, for user: UserID) {
+        self.lookup = lookup
+        self.event = event
+        self.user = user
+        zone = event.pageTimeZone
+        analytics = lookup.platform.analytics
+    }
+
+    /// Returns the live sections and the timestamp at which the totals were read.
+    func parts() async throws -> (
+        figures: DashboardView.Figures, sales: DashboardView.Sales, latest: DashboardView.Latest, at: Timestamp
+    ) {
+        let totals = try await platform.causes.totals(of: event.id)
+        let places = try await platform.tickets.types.availability(of: event.id)
+        let funds = try await platform.refunds.balance(of: event.id, for: user, isPrivileged: false)
+        let inside = places.types.isEmpty ? 0 : try await analytics.figures(of: event.id, for: user).used
+        return (
+            DashboardView.Figures(event, totals, places, funds.sales, inside: inside),
+            DashboardView.Sales(places),
+            try await latest(sales: places.capacity.sold > 0 ? latestSales() : []),
+            totals.at
+        )
+    }
+
+    private func latest(sales: [VisibleReservation]) async throws -> DashboardView.Latest {
+        let clock = EventTimeFormatter(zone: zone, now: platform.services.now)
+        let reader = try await platform.gifts(to: event, .donor)
+        let gifts = try await ListCursor(pageSize: Self.latestCount) { try await reader.page(ReceivedGiftFilter(), $0) }
+            .collect(limit: Self.latestCount) { !$0.isVoid }
+        let names = try await lookup.names(sales.map(\.reservation.namedHolder))
+        let snapshot = try await platform.services.database.snapshot()
+        let saleReturns = try await snapshot.returns(of: sales.map(\.reservation), at: event.id)
+        var rows: [(at: Instant, row: DashboardView.Latest.Row)] = gifts.items.map { gift in
+            let row = DashboardView.Latest.Row(
+                who: gift.donorText,
+                what: "\(gift.timeText(clock)), gift",
+                note: gift.returnsText,
+                amount: MoneyText.short(gift.net)
+            )
+            // A gift that was recorded later belongs to its own day.
+            return (min(gift.createdAt, reader.zone.startOfDay(gift.date.adding(days: 1))), row)
+        }
+        rows += sales.map { sale in
+            let reservation = sale.reservation
+            let kept = KeptAmount(reservation.paidOffline ?? reservation.total, saleReturns[reservation.id])
+            let row = DashboardView.Latest.Row(
+                who: reservation.holderName(in: names),
+                what: "\(clock.text(reservation.made)), \(CountText.of(reservation.remainingPlaces, "ticket"))",
+                note: kept.note,
+                amount: kept.note == nil ? MoneyText.price(kept.money) : MoneyText.short(kept.money)
+            )
+            return (reservation.made, row)
+        }
+        let latest = rows.sorted { $0.at > $1.at }.prefix(Self.latestCount).map(\.row)
+        return DashboardView.Latest(rows: latest)
+    }
+
+    /// Returns the latest paid reservations. Many reservations are abandoned.
+    private func latestSales() async throws -> [VisibleReservation] {
+        let reservations = ListCursor(pageSize: 50) {
+            try await platform.tickets.reservations.list(of: event.id, for: user, $0)
+        }
+        return try await reservations.collect(limit: Self.latestCount) { $0.status == .paid }.items
+    }
+
+    /// Returns the full view for the initial page load.
+    func view() async throws -> DashboardView {
+        let parts = try await parts()
+        let activity = try await analytics.activity(of: event.id, for: user, zone: zone)
+        let chart = DayChart(
+            "Gifts per day",
+            DayWindow(activity, length: Self.chartDays),
+            money: \.combined,
+            event.currency
+        )
+        let hasGifts = activity.days.contains { $0.combinedGifts > 0 }
+        return DashboardView(
+            name: event.details.name,
+            status: event.status == .open ? nil : event.status == .closed ? "Closed" : "Cancelled",
+            unlisted: ListingNote(try await platform.events.listings(of: [event], under: platform.policy)[0]),
+            figures: parts.figures,
+            sales: parts.sales,
+            latest: parts.latest,
+            days: hasGifts ? DashboardView.DailyGifts(chart: chart, days: chart.values.reversed()) : nil
+        )
+    }
+}

@@ -1,0 +1,61 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// The organizer's live dashboard.
+struct DashboardPages: OrganizerPageGroup {
+    /// The polling interval for sales and check-ins. Gifts are pushed as they arrive.
+    private static let pollInterval = Duration.seconds(4)
+    /// The lifetime of a stream. The browser then reconnects, which rechecks its session.
+    private static let maxStreamDuration = Duration.seconds(900)
+
+    let lookup: OrganizerLookup
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/organize/{event}", for: .users) { call in
+                let event = try await lookup.event(call).record
+                let dashboard = Dashboard(lookup, event, for: try call.user())
+                return .page(
+                    "dashboard",
+                    try await dashboard.view(),
+                    title: event.details.name + ": overview",
+                    feed: "/organize/\(event.id)/live"
+                )
+            },
+            PageRoute("/organize/{event}/live", for: .users, show: live),
+        ]
+    }
+
+    /// Streams the rendered sections as they change. A reconnecting browser first gets all of them, so it misses
+    /// nothing.
+    @Sendable private func live(_ call: PageCall) async throws -> PageReply {
+        let event = try await lookup.event(call).record
+        let dashboard = Dashboard(lookup, event, for: try call.user())
+        let causes = lookup.platform.causes
+        return .feed(
+            Feed { client in
+                var sent: [String: String] = [:]
+                let clock = ContinuousClock()
+                let end = clock.now + Self.maxStreamDuration
+                while !Task.isCancelled, clock.now < end {
+                    let parts = try await dashboard.parts()
+                    let texts = [
+                        "figures": PageTemplates.render("dashboard-figures", parts.figures),
+                        "sales": PageTemplates.render("dashboard-sales", parts.sales),
+                        "latest": PageTemplates.render("dashboard-latest", parts.latest),
+                    ]
+                    for (name, text) in texts.sorted(by: { $0.key < $1.key }) where sent[name] != text {
+                        try client.send(text, as: .text, id: "\(parts.at.rawValue)", event: name)
+                    }
+                    sent = texts
+                    try await client.pace()
+                    _ = try await causes.changes(of: event.id, after: parts.at, wait: Self.pollInterval)
+                }
+            }
+        )
+    }
+}

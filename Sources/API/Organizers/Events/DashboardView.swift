@@ -1,0 +1,102 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIPlatform
+
+/// An event's figures, for the templates `dashboard` and `dashboard-…`. The latter are resent whenever they change.
+struct DashboardView: Sendable {
+    let name: String
+    let status: String?
+    let unlisted: ListingNote?
+    let figures: Figures
+    let sales: Sales
+    let latest: Latest
+    let days: DailyGifts?
+
+    struct DailyGifts: Sendable {
+        let chart: DayChart
+        let days: [DayChart.Value]
+    }
+
+    struct Figures: Hashable, Sendable {
+        let raised: String
+        /// The part of ``raised`` that was given offline; nil if there is none.
+        let offline: String?
+        let goal: String?
+        /// The percentage of the goal reached, at most 100; nil if there is no goal.
+        let percent: Int?
+        let gifts: String
+        let average: String?
+        let sold: String
+        let soldFor: String
+        /// The number of guests admitted; nil if zero.
+        let inside: String?
+        let insideOf: String
+    }
+
+    struct Sales: Hashable, Sendable {
+        struct Row: Hashable, Sendable {
+            let name: String
+            let price: String
+            let sold: String
+            let left: String
+            /// The percentage of places sold; nil if they are unlimited.
+            let percent: Int?
+        }
+
+        let rows: [Row]
+        let summary: String
+    }
+
+    struct Latest: Hashable, Sendable {
+        struct Row: Hashable, Sendable {
+            let who: String
+            let what: String
+            let note: String?
+            let amount: String
+        }
+
+        let rows: [Row]
+    }
+}
+
+extension DashboardView.Figures {
+    init(_ event: Event, _ totals: Causes.Totals, _ places: Availability, _ sales: Refunds.Funds, inside: Int64) {
+        let currency = event.currency
+        let count = totals.count + totals.offlineCount
+        raised = MoneyText.short(totals.combined)
+        offline = totals.offline.amount > 0 ? MoneyText.short(totals.offline) : nil
+        goal = event.details.goal.map { MoneyText.short(Money($0, currency)) }
+        percent = event.details.goal.map { goal in
+            Int(min(100, max(0, Double(totals.combined.amount) / Double(goal) * 100)))
+        }
+        gifts = MoneyText.grouped(count.magnitude)
+        average = count > 0 ? MoneyText.short(Money(totals.combined.amount / count, currency)) : nil
+        sold = MoneyText.grouped(places.capacity.sold.magnitude)
+        soldFor = MoneyText.short(Money(sales.received - sales.refunded - sales.disputed, currency))
+        self.inside = inside > 0 ? MoneyText.grouped(inside.magnitude) : nil
+        insideOf = sold
+    }
+}
+
+extension DashboardView.Sales {
+    init(_ places: Availability) {
+        rows = places.types.map { type in
+            let (size, sold) = (type.places.size, type.places.sold)
+            return Row(
+                name: type.type.details.name,
+                price: MoneyText.price(type.type.price),
+                sold: MoneyText.grouped(sold.magnitude),
+                left: type.places.available.map { MoneyText.grouped($0.magnitude) } ?? "no limit",
+                percent: size.map { $0 == 0 ? 100 : Int(100 * sold / $0) }
+            )
+        }
+        let all = places.capacity
+        var parts = ["\(MoneyText.grouped(all.sold.magnitude)) sold"]
+        if all.held > 0 { parts.append("\(all.held) held by people who are paying") }
+        if all.blocked > 0 { parts.append("\(all.blocked) set aside by you") }
+        if all.returned > 0 { parts.append("\(all.returned) offered to the waitlist") }
+        if let left = all.available { parts.append("\(MoneyText.grouped(left.magnitude)) left") }
+        let size = all.size.map { "\(MoneyText.grouped($0.magnitude)) tickets: " } ?? ""
+        summary = size + parts.joined(separator: ", ") + "."
+    }
+}

@@ -1,0 +1,49 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import KVStore
+
+/// Gives a cause or event to another organization.
+struct MovePages: OrganizerPageGroup {
+    let lookup: OrganizerLookup
+
+    var routes: [PageRoute] { [PageRoute("/organize/{event}/move", for: .users, show: show, send: move)] }
+
+    private struct View: Sendable {
+        let owner: String?
+        let organizations: [SelectOption]
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let event = try await lookup.event(call).record
+        let others = try await platform.recipients(for: call.user()).filter { $0.id != event.organizationID }
+        let view = View(
+            owner: try await platform.services.database.snapshot().identity(of: event.organizationID)?.name,
+            organizations: SelectOption.organizations(others, chosen: call.form.text("organization"))
+        )
+        return .page("event-move", view, title: "Move " + event.details.name)
+    }
+
+    @Sendable private func move(_ call: PageCall) async throws -> PageReply {
+        let event = try await lookup.event(call).record
+        let organization: OrganizationID = try call.read { $0.required("organization", "Move it to", .id()) }
+        try await call.repeating { _ = try await platform.events.move(event.id, to: organization, by: call.user()) }
+        return .redirect("/organize/\(event.id)")
+    }
+}
+
+extension Platform {
+    /// Returns the organizations for which a user may raise money on this site, without their personal one.
+    func recipients(for user: UserID) async throws -> [Organization] {
+        let snapshot = try await services.database.snapshot()
+        let charity = try await snapshot.siteCharity()
+        var found: [Organization] = []
+        for membership in try await snapshot.memberships(of: user)
+        where membership.role >= .manager && (charity == nil || membership.organization == charity) {
+            if let organization = try await snapshot.organization(membership.organization) {
+                found.append(organization)
+            }
+        }
+        return found
+    }
+}

@@ -1,0 +1,252 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIKit
+internal import APIPlatform
+internal import APITickets
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// Lists, creates, edits and ends an organizer's events.
+struct OrganizerPages: PageGroup {
+    private static let pageSize = 50
+
+    private let lookup: OrganizerLookup
+    private let organizations: Organizations?
+
+    private var platform: Platform { lookup.platform }
+
+    init?(_ services: PageServices) {
+        guard let lookup = OrganizerLookup(services) else { return nil }
+        self.lookup = lookup
+        organizations = services.users?.organizations
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/organize", for: .users, show: showAll),
+            PageRoute("/organize/new", for: .users, show: showNew, send: make),
+            PageRoute("/organize/{event}/edit", for: .users, show: showEditor, send: change),
+            PageRoute("/organize/{event}/end", for: .users, show: showEnd, send: end),
+        ]
+    }
+
+    // MARK: List
+
+    private struct Row: Sendable {
+        let id: String
+        let name: String
+        let when: String?
+        let raised: String
+        let ticketMoney: String?
+        let status: String?
+        let unlisted: ListingNote?
+    }
+
+    private struct All: Sendable {
+        let yours: YourOrganizations
+        let events: [Row]
+        let isEmpty: Bool
+        let isFirst: Bool
+        let more: String?
+    }
+
+    /// Lists the user's personal events and those of the organizations they manage, newest first.
+    @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
+        let actor = try call.actor()
+        var filter = Events.Filter()
+        filter.organizations = Set(try await managed(by: actor).map(\.id) + [.personal(actor.user)])
+        filter.listings = Set(Listing.allCases)
+        let page = try await platform.events.list(call.page(limit: Self.pageSize), filter)
+        let events = page.items.map(\.record)
+        let totals = try await platform.causes.totals(of: events.map(\.id))
+        let now = platform.services.now
+        let sales = try await platform.services.database.snapshot().ticketMoney(of: events)
+        let listings = try await platform.events.listings(of: events, under: platform.policy)
+        let rows = zip(events, listings).map { event, listing in
+            Row(
+                id: event.id.description,
+                name: event.details.name,
+                when: event.details.starts.map { TimeText.span($0, nil, in: event.details.timeZone, now: now) },
+                raised: MoneyText.short(totals[event.id]?.combined ?? .zero(event.currency)),
+                ticketMoney: sales[event.id].flatMap { $0.amount == 0 ? nil : MoneyText.short($0) },
+                status: event.status == .open ? nil : event.status == .closed ? "Closed" : "Cancelled",
+                unlisted: ListingNote(listing)
+            )
+        }
+        let view = All(
+            yours: try await YourOrganizations(of: actor.user, platform),
+            events: rows,
+            isEmpty: rows.isEmpty,
+            isFirst: call.query["cursor"] == nil,
+            more: call.next(page)
+        )
+        return .page("organize", view, title: "Your events")
+    }
+
+    private func managed(by actor: Actor) async throws -> [Organization] {
+        guard let organizations else { return [] }
+        var found: [Organization] = []
+        let memberships = try await ListCursor { try await organizations.memberships(of: actor.user, $0) }.collect()
+        for membership in memberships.map(\.record)
+        where membership.role >= .manager && membership.organization != .personal(actor.user) {
+            found.append(try await organizations.organization(membership.organization, actor).record)
+        }
+        return found
+    }
+
+    // MARK: Creating
+
+    private struct Editor: Sendable {
+        let headline: String
+        /// The organizations that can own the event.
+        let organizations: [SelectOption]
+        var asksForWhom = false
+        var canMove = false
+        /// The version being edited, so that concurrent changes are not silently overwritten.
+        let version: String?
+        let currency: String?
+        let button: String
+        let canEnd: Bool
+    }
+
+    @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
+        var form = call.form
+        let managed = try await platform.recipients(for: call.user())
+        let isCharity = await platform.siteIdentity().isCharity
+        if isCharity, managed.isEmpty { throw Problem.forbidden }
+        try await form.suggestOrganizer(among: managed, named: call.query["organization"], platform)
+        form.suggest(Country.of(call.request)?.currency?.code ?? "USD", for: "currency")
+        let view = Editor(
+            headline: "New cause or event",
+            organizations: SelectOption.organizations(managed, chosen: form.text("organization")),
+            asksForWhom: !isCharity,
+            version: nil,
+            currency: nil,
+            button: "Create",
+            canEnd: false
+        )
+        return .page("event-editor", view, title: "New cause or event", form: form)
+    }
+
+    @Sendable private func make(_ call: PageCall) async throws -> PageReply {
+        let event = try call.read { EventForm.read(&$0) }
+        var draft = Events.Draft(
+            owner: try call.user(),
+            organization: event.organization,
+            currency: event.currency,
+            details: event.details
+        )
+        draft.isDraft = call.form.isTicked("draft")
+        draft.derivesSlug = !draft.isDraft
+        let charity = await platform.siteIdentity().charity
+        if draft.details.timeZone == nil, let owner = event.organization ?? charity {
+            let identity = try await platform.services.database.snapshot().identity(of: owner)
+            draft.details.timeZone = identity?.profile.timeZone
+        }
+        let key = try call.key(for: .createEvent, choosing: .array([event.json, .bool(draft.isDraft)]))
+        let answer: RecordedResponse
+        do {
+            answer = try await call.runIdempotent {
+                try await platform.events.make(draft, once: key) { event in
+                    EventSchemas.event.recorded(RecordResponse(event), location: "/v1/events/\(event.id)")
+                }
+            }
+        } catch TransactionError.unknown {
+            let lead = "Check again in a moment. Your entries are kept, and the event will not be created twice."
+            return ConfirmingView("We are saving your event", lead, call).reply
+        }
+        let next = draft.isDraft ? "/story" : draft.details.starts == nil ? "" : "/tickets"
+        return .redirect("/organize/\(try answer.made(EventID.self))" + next)
+    }
+
+    // MARK: Editing
+
+    @Sendable private func showEditor(_ call: PageCall) async throws -> PageReply {
+        let stored = try await lookup.event(call)
+        let event = stored.record
+        var form = call.form
+        EventForm.suggest(event, in: &form)
+        let view = Editor(
+            headline: event.details.name,
+            organizations: [],
+            canMove: await platform.siteIdentity().charity != event.organizationID,
+            version: "\(stored.version.rawValue)",
+            currency: event.currency.code,
+            button: "Save",
+            canEnd: event.status != .cancelled
+        )
+        return .page("event-editor", view, title: "Edit " + event.details.name, form: form)
+    }
+
+    @Sendable private func change(_ call: PageCall) async throws -> PageReply {
+        let stored = try await lookup.event(call)
+        let event = stored.record
+        let changed = try call.read { EventForm.read(&$0, known: event) }
+        do {
+            try await lookup.save(changed.details, over: stored, call)
+        } catch let error as DomainError where error.matches(.capacityBelowSold) {
+            var form = call.form
+            form.refuse("capacity", "Capacity", "More tickets than that are already sold or held.")
+            throw FormRejection(form: form, status: 409)
+        }
+        return .redirect("/organize/\(event.id)")
+    }
+
+    // MARK: Closing and cancelling
+
+    private struct Ending: Sendable {
+        let name: String
+        let event: String
+        let isOpen: Bool
+        let hasTickets: Bool
+        /// The ticket money that was paid out, and the debt that refunding it would leave.
+        let paidOut: String?
+        let debt: String?
+    }
+
+    @Sendable private func showEnd(_ call: PageCall) async throws -> PageReply {
+        let event = try await lookup.event(call).record
+        let places = try await platform.tickets.types.availability(of: event.id)
+        let outlook = try await platform.payouts.outlook(of: event.id)
+        let text = { (amount: Int64) in amount > 0 ? MoneyText.exact(Money(amount, event.currency)) : nil }
+        let view = Ending(
+            name: event.details.name,
+            event: event.id.description,
+            isOpen: event.status == .open,
+            hasTickets: !places.types.isEmpty,
+            paidOut: text(outlook.paidSales),
+            debt: text(outlook.debtIfCancelled)
+        )
+        return .page("event-end", view, title: "Close or cancel " + event.details.name)
+    }
+
+    @Sendable private func end(_ call: PageCall) async throws -> PageReply {
+        let event = try await lookup.event(call).record
+        let step = call.form.text("step") ?? ""
+        let endings: [String: (Event.Status, Endpoint)] = [
+            "close": (.closed, .closeEvent), "cancel": (.cancelled, .cancelEvent),
+        ]
+        guard let (status, endpoint) = endings[step] else {
+            throw FormRejection(form: call.form.withNotice("Please choose an action"))
+        }
+        let key = try call.key(for: endpoint.with(event.id), choosing: .null)
+        do {
+            _ = try await call.runIdempotent {
+                try await platform.events.bring(event.id, to: status, by: call.user(), once: key) { event in
+                    EventSchemas.event.recorded(RecordResponse(event), status: 200)
+                }
+            }
+        } catch TransactionError.unknown {
+            let lead = "Check again in a moment. It will not be done twice."
+            return ConfirmingView("We are ending the event", lead, call).reply
+        }
+        if status == .cancelled {
+            let sales = ListCursor { try await platform.staffOrders.offlineSales(of: event.id, for: call.user(), $0) }
+            if try await sales.collect().contains(where: \.isDueBack) {
+                return .redirect("/organize/\(event.id)/offline-sales")
+            }
+        }
+        return .redirect("/organize/\(event.id)")
+    }
+}

@@ -1,0 +1,129 @@
+internal import APIAccounts
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import KVStore
+
+/// Creates an organization, and edits its profile.
+struct OrganizationProfilePages: OrganizerPageGroup {
+    let lookup: OrganizerLookup
+
+    private var organizations: Organizations { Organizations(platform.services) }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/organizations/new", for: .users, show: showNew, send: create)
+                .acceptingUpload(bytesLimit: PictureConverter.bytesLimit),
+            PageRoute("/organizations/{organization}/profile", for: .users, show: show, send: save)
+                .acceptingUpload(bytesLimit: PictureConverter.bytesLimit),
+        ]
+    }
+
+    private struct View: Sendable {
+        let months: [OrganizationForm.Month]
+        let countries: [SelectOption]
+        let site: String
+        let logo: String?
+        let isNew: Bool
+        let isSaved: Bool
+    }
+
+    // MARK: Creating
+
+    @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
+        var form = call.form
+        form.suggest("1", for: "taxYearDay")
+        form.suggest(OrganizationForm.defaultColor, for: "color")
+        let months = OrganizationForm.months(form)
+        let view = View(
+            months: months,
+            countries: SelectOption.countries(chosen: form.text("country")),
+            site: platform.site,
+            logo: nil,
+            isNew: true,
+            isSaved: false
+        )
+        return .page("organization-new", view, title: "Set up an organization", form: form)
+    }
+
+    /// The form has no slug, so nothing that the user typed can fail once the organization exists.
+    @Sendable private func create(_ call: PageCall) async throws -> PageReply {
+        let (input, actor) = (try call.read(OrganizationForm.read), try call.actor())
+        guard platform.services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
+        let logo = try await call.convertedLogo()
+        let key = try call.key(for: .createOrganization, choosing: .string(input.name))
+        let answer = try await call.runIdempotent {
+            try await organizations.create(name: input.name, actor, once: key, answer: OrganizationSchemas.created)
+        }
+        let id = try answer.made(OrganizationID.self)
+        try await store(input, logo, of: id, call)
+        return .redirect("/organizations/\(id)")
+    }
+
+    // MARK: Editing
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let visit = try await OrganizationVisit(call, as: .owner, platform)
+        let details = try await platform.profiles.details(of: visit.id)
+        var form = call.form
+        OrganizationForm.suggest(details, try await platform.profiles.bankAccount(of: visit.id, visit.actor), in: &form)
+        let view = View(
+            months: OrganizationForm.months(form),
+            countries: SelectOption.countries(chosen: form.text("country")),
+            site: platform.site,
+            logo: OrganizerByline(details.identity).logo,
+            isNew: false,
+            isSaved: call.query["saved"] != nil
+        )
+        return .page("organization-profile", view, title: "Profile of " + visit.name, form: form)
+    }
+
+    @Sendable private func save(_ call: PageCall) async throws -> PageReply {
+        let visit = try await OrganizationVisit(call, as: .owner, platform)
+        guard visit.identity != nil else { throw Problem.notFound() }
+        let input = try call.read(OrganizationForm.read)
+        let logo = try await call.convertedLogo()
+        try await store(input, logo, of: visit.id, call)
+        await platform.reloadSiteIdentity()
+        return .redirect(visit.home + "/profile?saved=1")
+    }
+
+    /// Each step does nothing if its part is unchanged. The one that can be refused comes first.
+    private func store(
+        _ input: OrganizationForm,
+        _ logo: [UInt8]?,
+        of id: OrganizationID,
+        _ call: PageCall
+    ) async throws {
+        let (profiles, actor) = (platform.profiles, try call.actor())
+        do {
+            try await call.repeating { _ = try await profiles.save(input.draft, of: id, actor) }
+        } catch let error as DomainError where error.kind == .invalid {
+            var form = call.form
+            OrganizationForm.refuse(error, in: &form)
+            throw FormRejection(form: form)
+        }
+        try await call.repeating {
+            let stored = try await organizations.organization(id, actor)
+            guard stored.record.name != input.name else { return }
+            _ = try await organizations.rename(id, to: input.name, ifVersion: stored.version, actor)
+        }
+        try await call.repeating { try await profiles.setBankAccount(input.bankAccount, of: id, actor) }
+        if logo != nil || call.form.isTicked("removeLogo") {
+            try await call.repeating { try await profiles.setLogo(logo, of: id, actor) }
+        }
+    }
+}
+
+extension PageCall {
+    func convertedLogo() async throws -> [UInt8]? {
+        guard let upload = uploads.first(where: { !$0.content.isEmpty }) else { return nil }
+        do {
+            return try await PictureConverter.shared.logo(bytes: upload.content).content
+        } catch let refusal as PictureRefusal {
+            var form = form
+            form.refuse("logo", "Logo", refusal.sentence)
+            throw FormRejection(form: form)
+        }
+    }
+}

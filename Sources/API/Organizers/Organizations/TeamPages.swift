@@ -1,0 +1,135 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import KVStore
+
+/// An organization's members and open invitations.
+struct TeamPages: OrganizerPageGroup {
+    let lookup: OrganizerLookup
+
+    private var organizations: Organizations { Organizations(platform.services) }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/organizations/{organization}/team", for: .users, show: show, send: invite),
+            PageRoute("/organizations/{organization}/team/{user}", for: .users, show: showMember, send: change),
+            PageRoute(sendingTo: "/organizations/{organization}/invitations/{invitation}/withdraw") { call in
+                let visit = try await OrganizationVisit(call, as: .owner, platform)
+                let id: TeamInvitationID = try call.id("invitation")
+                try await call.repeating { try await platform.teams.withdraw(id, of: visit.id, visit.actor) }
+                return .redirect(visit.home + "/team")
+            },
+        ]
+    }
+
+    private struct MemberRow: Sendable {
+        let name: String
+        let role: String
+        /// The page that changes it, if the caller may.
+        let address: String?
+        let isCaller: Bool
+
+        init(_ member: Teams.Member, _ visit: OrganizationVisit) {
+            let user = member.membership.user
+            name = member.name ?? member.membership.namedUser.placeholder
+            role = member.membership.role.label
+            isCaller = user == visit.actor.user
+            address = visit.role == .owner || isCaller ? "\(visit.home)/team/\(user)" : nil
+        }
+    }
+
+    private struct InvitationRow: Sendable {
+        let id: String
+        let email: String
+        let role: String
+        let until: String
+        let link: String
+    }
+
+    private struct Team: Sendable {
+        let members: [MemberRow]
+        let isOwner: Bool
+        let invitations: [InvitationRow]
+        let hasMail: Bool
+        let isInvited: Bool
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let visit = try await OrganizationVisit(call, as: .member, platform)
+        guard let identity = visit.identity else { throw Problem.notFound() }
+        let open =
+            visit.role == .owner
+            ? try await ListCursor { try await platform.teams.invitations(of: visit.id, $0, visit.actor) }.collect()
+                .map(\.record) : []
+        let clock = EventTimeFormatter(zone: identity.profile.timeZone, now: platform.services.now)
+        let view = Team(
+            members: try await platform.teams.members(of: visit.id, visit.actor).map { MemberRow($0, visit) },
+            isOwner: visit.role == .owner,
+            invitations: open.map { invitation in
+                InvitationRow(
+                    id: invitation.id.description,
+                    email: invitation.email,
+                    role: invitation.role.label,
+                    until: clock.text(invitation.expiresAt),
+                    link: platform.site + invitation.path
+                )
+            },
+            hasMail: platform.notifications.hasMail,
+            isInvited: call.query["invited"] != nil
+        )
+        var form = call.form
+        form.suggest(OrganizationRole.manager.name, for: "role")
+        return PageReply.page("organization-team", view, title: "Team: " + visit.name, form: form).uncached
+    }
+
+    @Sendable private func invite(_ call: PageCall) async throws -> PageReply {
+        let visit = try await OrganizationVisit(call, as: .owner, platform)
+        let (email, role) = try call.read { form in
+            (
+                form.required("email", "Email address", ContactAddressRule()),
+                form.required("role", "Role", .choice(OrganizationRole.self))
+            )
+        }
+        let key = try call.key(for: .invite.with(visit.id), choosing: .array([.string(email), .string(role.name)]))
+        _ = try await call.runIdempotent {
+            try await platform.teams
+                .invite(email, as: role, to: visit.id, visit.actor, once: key, answer: TeamRoutes.invited)
+        }
+        return .redirect(visit.home + "/team?invited=1")
+    }
+
+    // MARK: One member
+
+    private struct Member: Sendable {
+        let member: MemberRow
+        let isOwner: Bool
+    }
+
+    private func member(_ call: PageCall, _ visit: OrganizationVisit) async throws -> Teams.Member? {
+        let user: UserID = try call.id("user")
+        guard visit.role == .owner || user == visit.actor.user else { throw Problem.forbidden }
+        return try await platform.teams.members(of: visit.id, visit.actor).first { $0.membership.user == user }
+    }
+
+    @Sendable private func showMember(_ call: PageCall) async throws -> PageReply {
+        let visit = try await OrganizationVisit(call, as: .member, platform)
+        guard let member = try await member(call, visit) else { throw Problem.notFound() }
+        var form = call.form
+        form.suggest(member.membership.role.name, for: "role")
+        let view = Member(member: MemberRow(member, visit), isOwner: visit.role == .owner)
+        return .page("organization-member", view, title: "\(view.member.name) in \(visit.name)", form: form)
+    }
+
+    @Sendable private func change(_ call: PageCall) async throws -> PageReply {
+        let visit = try await OrganizationVisit(call, as: .member, platform)
+        // A form from before a removal must not add the member again.
+        guard let user = try await member(call, visit)?.membership.user else { return .redirect(visit.home + "/team") }
+        if call.form.text("step") == "remove" {
+            try await call.repeating { try await organizations.remove(user, from: visit.id, visit.actor) }
+            return .redirect(user == visit.actor.user ? "/organize" : visit.home + "/team")
+        }
+        let role = try call.read { $0.required("role", "Role", .choice(OrganizationRole.self)) }
+        try await call.repeating { _ = try await organizations.setRole(role, of: user, in: visit.id, visit.actor) }
+        return .redirect(visit.home + "/team")
+    }
+}

@@ -1,0 +1,76 @@
+internal import APIFrame
+internal import APIPlatform
+internal import KVStore
+
+/// The console's form for `site.organization` and `site.operator`.
+struct SiteKindPages: PageGroup {
+    private static let path = "/console/site"
+
+    private let platform: Platform
+    private let firstRun: FirstRun
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform, let firstRun = services.api.firstRun else { return nil }
+        self.platform = platform
+        self.firstRun = firstRun
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute(Self.path, for: .admins, show: show, send: change),
+            PageRoute(sendingTo: Self.path + "/first-run", for: .admins) { call in
+                .redirect(try await firstRun.makeLink(call.actor()).path)
+            },
+        ]
+    }
+
+    private struct View: Sendable {
+        let ownerName: String?
+        let profile: String?
+        let isCharity: Bool
+        let isSaved: Bool
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let site = try await platform.services.database.snapshot().site()
+        var form = call.form
+        form.suggest(site.isCharity ? "charity" : "platform", for: "kind")
+        form.suggest(site.owner?.path, for: "organization")
+        let view = View(
+            ownerName: site.owner?.name,
+            profile: site.owner.map { "/organizations/\($0.id)/profile" },
+            isCharity: site.isCharity,
+            isSaved: call.query["saved"] != nil
+        )
+        return .page("console-site", view, title: "Site owner", form: form)
+    }
+
+    @Sendable private func change(_ call: PageCall) async throws -> PageReply {
+        let (kind, typed) = (call.form.text("kind"), call.form.text("organization"))
+        let owner = try await platform.profiles.find(String(typed?.split(separator: "/").last ?? ""))?.id
+        try call.read { form in
+            if kind != "charity", kind != "platform" { form.refuse("kind", "Kind of site", "Please choose one.") }
+            if owner == nil, typed != nil || kind == "charity" {
+                form.refuse("organization", "Organization", "Please enter the address of an organization’s page.")
+            }
+        }
+        // The setting that can be refused comes first.
+        try await set(.siteOrganization, to: kind == "charity" ? owner : nil, call)
+        if kind == "platform" { try await set(.siteOperator, to: owner, call) }
+        return .redirect(Self.path + "?saved")
+    }
+
+    private func set(_ setting: Setting<String>, to owner: OrganizationID?, _ call: PageCall) async throws {
+        let (store, value) = (platform.configuration, owner.map { SettingValue.text($0.description) })
+        try await call.repeating {
+            let current = try await store.status(of: setting.name)
+            guard current.value != value ?? setting.encodedDefault else { return }
+            _ = try await store.set(
+                setting.name,
+                to: value,
+                ifTag: current.tag,
+                by: ConfigurationAuthor(call.optionalUser)
+            )
+        }
+    }
+}

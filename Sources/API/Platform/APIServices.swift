@@ -1,0 +1,46 @@
+package import APIKit
+
+/// The dependencies of the capabilities' routes.
+package final class APIServices: Sendable {
+    package let sessions: Sessions
+    /// Limits sign-ups per client address.
+    package let signUps: RateLimiter
+    /// Limits password reset requests and completions per client address. Shared by the pages and the API.
+    package let passwordResets: RateLimiter
+    /// Limits wrong promo codes per user. Shared by the pages and the API.
+    package let wrongPromoCodes: RateLimiter
+    package let wrongGuestPromoCodes: RateLimiter
+    /// Limits guests' tokens and sign-in links per client address. Shared by the pages and the API.
+    package let guestVisits: RateLimiter
+    /// Limits visitors' questions to support per client address. Shared by the pages and the API.
+    package let supportQuestions: RateLimiter
+    /// Whether operators may run transactions over their keys.
+    package let hasTransactions: Bool
+    /// Nil on a node without transactions, as is `platform`.
+    package let users: UserAccounts?
+    package let platform: Platform?
+
+    package init(
+        sessions: Sessions,
+        signUps: RateLimiter,
+        passwordResets: RateLimiter,
+        wrongPromoCodes: RateLimiter,
+        wrongGuestPromoCodes: RateLimiter,
+        guestVisits: RateLimiter,
+        supportQuestions: RateLimiter,
+        hasTransactions: Bool,
+        users: UserAccounts?,
+        platform: Platform?
+    ) {
+        self.sessions = sessions
+        self.signUps = signUps
+        self.passwordResets = passwordResets
+        self.wrongPromoCodes = wrongPromoCodes
+        self.wrongGuestPromoCodes = wrongGuestPromoCodes
+        self.guestVisits = guestVisits
+        self.supportQuestions = supportQuestions
+        self.hasTransactions = hasTransactions
+        self.users = users
+        self.platform = platform
+    }
+}

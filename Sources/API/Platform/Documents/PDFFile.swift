@@ -1,0 +1,36 @@
+package import APIKit
+internal import HTTPTypes
+internal import Hummingbird
+internal import NIOCore
+
+/// A PDF file and its download name.
+package struct PDFFile: Sendable {
+    /// Only letters, digits and hyphens, so that it is safe in a header and as a file name on any system.
+    package let name: String
+    package let bytes: [UInt8]
+
+    package init(name: String, bytes: [UInt8]) {
+        self.name = name
+        self.bytes = bytes
+    }
+}
+
+extension Reply where Result == PDFFile {
+    /// A PDF file, which browsers display inline and save under its name.
+    package static var paper: Reply {
+        let success = ResponseDescription(
+            status: 200,
+            about: "A PDF file.",
+            schema: .string(),
+            mediaType: "application/pdf"
+        )
+        return Reply([success]) { paper, context in
+            let headers: HTTPFields = [
+                .contentType: "application/pdf", .cacheControl: "no-store",
+                .contentDisposition: "inline; filename=\"\(paper.name).pdf\"", .xContentTypeOptions: "nosniff",
+            ]
+            let body = try ResponseBody.counted(ByteBuffer(bytes: paper.bytes), against: context.budget)
+            return Response(status: .ok, headers: headers, body: body)
+        }
+    }
+}

@@ -1,8 +1,0 @@
-internal import APIKit
-internal import Domain
-
-extension PaymentsCapability: RouteProvider {
-    package static let routeGroups: [any RouteGroup.Type] = [
-        WalletRoutes.self, PaymentRoutes.self, RefundRoutes.self, PayoutRoutes.self, DebtRoutes.self,
-    ]
-}

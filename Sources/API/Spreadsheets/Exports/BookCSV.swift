@@ -1,0 +1,42 @@
+internal import APIPlatform
+internal import DomainQueries
+
+/// One row for each line, with a debit account, a credit account and a positive amount. A balance has one account.
+struct BookCSV: BookEncoder {
+    private static let header = [
+        "Booked on", "Date", "Kind", "Debit", "Debit code", "Credit", "Credit code", "Amount", "Currency", "Cause",
+        "Donor", "Method", "Reference", "Gateway ID", "ID", "Event ID",
+    ]
+
+    let summary: BookSummary
+
+    var opening: [UInt8] {
+        SpreadsheetRow.byteOrderMark + SpreadsheetRow.bytes(Self.header)
+            + balances("opening balance", on: summary.period.days.lowerBound, \.opening)
+    }
+
+    var closing: [UInt8] { balances("closing balance", on: summary.period.days.upperBound, \.closing) }
+
+    func encode(_ line: BookLine, donor: String?) -> [UInt8] {
+        var cells: [String?] = [line.bookedOn.description, line.date.description, line.kind.name]
+        cells += posting([line.debit, line.credit], line.money, on: line.bookedOn)
+        cells += [summary.period.cause(of: line), donor, line.method, line.reference, line.gatewayID]
+        // A spreadsheet would round a bare number of 19 digits.
+        cells += [line.subject, line.event?.rawValue].map { id in id.map { "#\($0)" } }
+        return SpreadsheetRow.bytes(cells)
+    }
+
+    private func balances(_ kind: String, on day: CalendarDate, _ amount: (BookSummary.Account) -> Int64) -> [UInt8] {
+        summary.carried.flatMap { balance in
+            let money = Money(amount(balance), balance.currency)
+            var cells: [String?] = [day.description, day.description, kind]
+            cells += posting(money.amount < 0 ? [nil, balance.account] : [balance.account, nil], money, on: day)
+            return SpreadsheetRow.bytes(cells + Array(repeating: nil, count: Self.header.count - cells.count))
+        }
+    }
+
+    private func posting(_ accounts: [BookAccount?], _ money: Money, on day: CalendarDate) -> [String?] {
+        accounts.flatMap { account in [account?.name, account.flatMap { summary.period.code(of: $0, on: day) }] }
+            + [Money(abs(money.amount), money.currency).decimal, money.currency.code]
+    }
+}

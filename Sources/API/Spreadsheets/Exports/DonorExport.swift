@@ -1,0 +1,139 @@
+package import APIKit
+package import APIPlatform
+internal import DomainQueries
+internal import HTTPTypes
+package import Hummingbird
+internal import KVStore
+internal import NIOCore
+
+/// A list of gifts or donors as a CSV file. One page is in memory at a time.
+package struct DonorExport: Sendable {
+    /// The number of attempts to read a page, a second apart, so that a download survives a change of leader.
+    private static let attempts = 20
+    /// About what a page of rows and its records take.
+    private static let reservedBytes = 1 << 20
+
+    private let name: String
+    private let header: [String]
+    private let read: @Sendable ([UInt8]?) async throws -> Page<[String?]>
+
+    package init(name: String, header: [String], read: @escaping @Sendable ([UInt8]?) async throws -> Page<[String?]>) {
+        self.name = name
+        self.header = header
+        self.read = read
+    }
+
+    package init(gifts: @escaping DonorLists.Export<ReceivedGift>) {
+        name = "gifts"
+        header = [
+            "Date", "Cause", "Name", "Email", "Postal address", "Amount", "Refunded", "Charged back", "Net", "Currency",
+            "Method", "Status", "Anonymous", "Recurring", "Agreed to be contacted", "Message", "Tribute", "Reference",
+            "Gift ID", "Donor ID", "Event ID", "Covered fee", "Gateway fee", "Returns", "Receipt number", "Gateway ID",
+            "Donation ID", "Payment ID",
+        ]
+        read = { try await gifts($0).map(Self.row) }
+    }
+
+    package init(donors: @escaping DonorLists.Export<DonorSummary>) {
+        name = "donors"
+        header = [
+            "Name", "Email", "Postal address", "Agreed to be contacted", "Gifts", "Given", "Currency",
+            "Given in other currencies", "Last gift", "Recurring", "Kind", "Donor ID", "First name", "Last name",
+            "Company",
+        ]
+        read = { try await donors($0).map(Self.row) }
+    }
+
+    private static func row(_ gift: ReceivedGift) -> [String?] {
+        func text(_ amount: Int64) -> String { number(Money(amount, gift.money.currency)) }
+        let amounts = [gift.money.amount, gift.refunded, gift.chargedBack, gift.net.amount]
+        let donor = gift.donor
+        var cells: [String?] = [gift.date.description, gift.cause, donor?.name, donor?.email, donor?.address]
+        cells += amounts.map(text)
+        cells += [gift.money.currency.code, gift.method, status(gift), word(gift.isAnonymous), gift.recurring?.name]
+        cells += [donor.map { word($0.allowsContact) }, gift.message, gift.tribute, gift.reference]
+        cells += [id(gift.id), donor.map { id($0.id) }, id(gift.event.rawValue)]
+        cells += [text(gift.coveredFee), gift.fee.map(text)]
+        cells.append(gift.returns.map { "\($0.date) \($0.kind.rawValue) \(text($0.amount))" }.joined(separator: "; "))
+        cells += [gift.receiptNumber.map { UInt64($0).map(id) ?? $0 }, gift.gatewayID]
+        cells += [gift.donation.map { id($0.rawValue) }, gift.payment.map { id($0.rawValue) }]
+        return cells
+    }
+
+    private static func row(_ row: DonorSummary) -> [String?] {
+        let (donor, sums) = (row.donor, row.given.all)
+        var cells: [String?] = [donor.name, donor.email, donor.address, word(donor.allowsContact), "\(row.giftCount)"]
+        cells += [sums.first.map(number) ?? "0", sums.first?.currency.code]
+        cells.append(sums.dropFirst().map { "\(number($0)) \($0.currency)" }.joined(separator: " + "))
+        cells += [row.lastGift?.description, row.recurring?.name, donor.kind.rawValue, id(donor.id)]
+        cells += [row.whole.details.firstName, row.whole.details.lastName, word(row.whole.details.isCompany)]
+        return cells
+    }
+
+    private static func status(_ gift: ReceivedGift) -> String {
+        if gift.isVoid { return "void" }
+        if gift.chargedBack > 0 { return "charged back" }
+        return gift.refunded == 0 ? "received" : gift.net.amount == 0 ? "refunded" : "partly refunded"
+    }
+
+    private static func word(_ flag: Bool) -> String { flag ? "yes" : "no" }
+
+    /// Formats an amount that is not negative, in a form that does not follow any language.
+    package static func number(_ money: Money) -> String {
+        let exponent = money.currency.exponent
+        let digits = Digits.text(Int(money.amount), exponent + 1)
+        return exponent == 0 ? digits : "\(digits.dropLast(exponent)).\(digits.suffix(exponent))"
+    }
+
+    /// A spreadsheet would round a bare number of 19 digits.
+    private static func id(_ number: UInt64) -> String { "#\(number)" }
+
+    /// An error on the way aborts the connection, so that a partial file does not look complete.
+    package func response(within budget: MemoryBudget) throws -> Response {
+        let reservation = try budget.reserve(responseBytes: Self.reservedBytes)
+        let headers: HTTPFields = [
+            .contentType: "text/csv; charset=utf-8", .cacheControl: "no-store", .xContentTypeOptions: "nosniff",
+            .contentDisposition: "attachment; filename=\"\(name).csv\"",
+        ]
+        let body = ResponseBody { writer in
+            var rest = ByteBuffer(bytes: SpreadsheetRow.byteOrderMark + SpreadsheetRow.bytes(header))
+            var cursor: [UInt8]?
+            repeat {
+                let page = try await page(after: cursor)
+                for row in page.items { rest.writeBytes(SpreadsheetRow.bytes(row)) }
+                while rest.readableBytes > 0,
+                    let chunk = rest.readSlice(length: min(ResponseBody.partBytes, rest.readableBytes))
+                {
+                    try await writer.write(chunk)
+                }
+                (rest, cursor) = (ByteBuffer(), page.next)
+            } while cursor != nil
+            try await writer.finish(nil)
+            withExtendedLifetime(reservation) {}
+        }
+        return Response(status: .ok, headers: headers, body: body)
+    }
+
+    private func page(after cursor: [UInt8]?) async throws -> Page<[String?]> {
+        for _ in 1..<Self.attempts {
+            do {
+                return try await read(cursor)
+            } catch TransactionError.noLeader, TransactionError.overloaded, TransactionError.unknown {
+                try await Task.sleep(for: .seconds(1))
+            }
+        }
+        return try await read(cursor)
+    }
+}
+
+extension Reply where Result == DonorExport {
+    package static var donorExport: Reply {
+        let file = ResponseDescription(
+            status: 200,
+            about: "A CSV file in UTF-8.",
+            schema: .string(),
+            mediaType: "text/csv"
+        )
+        return Reply([file]) { export, context in try export.response(within: context.budget) }
+    }
+}

@@ -1,0 +1,275 @@
+internal import APIKit
+internal import APIPlatform
+internal import BackupFormat
+internal import DomainBackup
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+internal import NIOCore
+
+/// The routes behind `galactl backup`.
+package struct BackupRoutes: RouteGroup {
+    static let title = "Backup"
+    static let about = """
+        `galactl backup` uses these routes. The rows contain password hashes and other secrets, so only the operators \
+        in the accounts file may call them. Until a restore is complete, all other routes respond with 503 `restoring`.
+        """
+    static let problems: [ProblemKind] = [refused, FollowerRoutes.replaced]
+
+    private static let refused = ProblemKind("restore-refused", 409, "The request conflicts with the current state.")
+    private static let mediaType = "application/octet-stream"
+    private static let rowsBytesLimit = 2 << 20
+    private static let count = IntegerRule(range: Int64(0)...Int64(1) << 53, unit: "")
+    private static let level = IntegerRule(range: Int64(1)...Int64(UInt32.max), unit: "")
+    private static let from = QueryParameter("from", FormRule<HexadecimalKey>(), "The key at which the page begins.")
+    private static let upTo = QueryParameter("upTo", FormRule<HexadecimalKey>(), "The key before which the pages end.")
+    private static let confirmed = QueryParameter(
+        "confirmed",
+        count,
+        "For concurrent requests: the number of rows, counted from the first, whose requests have succeeded."
+    )
+    private static let concurrentLoads: Int64 = 4
+    private static let offset = QueryParameter("offset", count, "The number of earlier rows.")
+    private static let backup = QueryParameter("backup", FormRule<DecimalTimestamp>(), "The backup's timestamp.")
+
+    private let monitor: BackupMonitor
+    private let following: FollowerRoutes
+    private let gate: RestoreGate
+    private let database: Database
+    private let cluster: String
+    private var restore: ClusterRestore { gate.restore }
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        monitor = platform.backupMonitor
+        following = FollowerRoutes(monitor: monitor, effects: platform.effects)
+        gate = platform.restoreGate
+        database = platform.services.database
+        cluster = platform.cluster
+    }
+
+    var routes: [Route] { backupRoutes + following.routes + restoreRoutes }
+
+    func metrics() async -> [MetricFamily] { monitor.metrics }
+
+    /// Backups are recorded only from feature level 3 on.
+    func setupChecks() async -> [SetupCheck] { database.level >= .realMoney ? await monitor.checks() : [] }
+
+    // MARK: Backup
+
+    private var backupRoutes: [Route] {
+        [
+            Route(
+                .get("/v1/backup"),
+                "Returns a timestamp for a new backup, and the time of the latest one.",
+                for: .admins,
+                reply: .value(Self.status)
+            ) { call in
+                try Self.requireOperator(call.context)
+                let reading = try await monitor.read()
+                return Status(cluster: cluster, level: database.level, cuts: monitor.backups.cuts(), reading: reading)
+            },
+            Route(
+                .get("/v1/backup/rows"),
+                "Returns a page of all keys at a timestamp, and keeps that readable for ten minutes.",
+                for: .admins,
+                acceptsTimestamp: true,
+                query: [Self.from, Self.upTo],
+                reply: Self.page
+            ) { call in
+                try Self.requireOperator(call.context)
+                guard let timestamp = call.at else { throw Problem.invalid(parameter: "at", "is required") }
+                let from = try call.parameter(Self.from)?.bytes ?? KeySpace.everything.lower
+                let end = try call.parameter(Self.upTo)?.bytes ?? KeySpace.everything.upper
+                guard from.lexicographicallyPrecedes(end) else {
+                    throw Problem.invalid(parameter: "upTo", "must be after `from`")
+                }
+                return try await monitor.backups.page(at: timestamp, from: from, upTo: end)
+            },
+            Route(
+                .put("/v1/backup/latest"),
+                "Records that a backup is complete.",
+                for: .admins,
+                body: Self.completion,
+                reply: .nothing
+            ) { call in
+                try Self.requireOperator(call.context)
+                guard try await call.body.timestamp < monitor.now() else {
+                    throw Problem.invalid(pointer: "/timestamp", "must not be in the future")
+                }
+                try await monitor.backups.complete(
+                    call.body.timestamp,
+                    isOnDataDisk: monitor.isDataDisk(call.body.disk)
+                )
+                _ = try? await monitor.read()
+            },
+        ]
+    }
+
+    private struct Status: Sendable {
+        let cluster: String
+        let level: FeatureLevel
+        let cuts: [[UInt8]]
+        let reading: BackupMonitor.Reading
+    }
+
+    private static let status = ResponseSchema<Status>(
+        "BackupStatus",
+        [
+            .text("cluster") { $0.cluster }, .integer("level", "The feature level.") { Int64($0.level.rawValue) },
+            .member("timestamp", .timestamp, "A new timestamp, for use in `?at=`.") { $0.reading.now },
+            .time("time") { $0.reading.now.instant },
+            .time("latest", .orAbsent, "The time of the latest complete backup.") {
+                $0.reading.latest?.timestamp.instant
+            },
+            .member("base", .timestamp, .orAbsent, "Its timestamp, unless a recovery may have lost its writes.") {
+                $0.reading.base
+            },
+            .member("cuts", ResponseSchema<[String]>.list(of: .text), "The keys between partitions, in hexadecimal.") {
+                $0.cuts.map(\.hexadecimal)
+            },
+            .member("follower", follower, .orAbsent, "The continuous backup.") { $0.reading.follower },
+            .time("brokenAt", .orAbsent, "The time of a failed verification that no later one has passed.") {
+                $0.reading.failure?.timestamp.instant
+            },
+            .time("unverifiedSince", .orAbsent, "The time of a recovery after which payouts are still held.") {
+                $0.reading.unverifiedSince
+            },
+        ]
+    )
+
+    private static let follower = ResponseSchema<FollowerRecord>(
+        "BackupFollower",
+        [
+            .text("follower", "Identifies the process.") { $0.follower }, .text("history") { $0.history },
+            .member("checkpoint", .timestamp, "The latest one that the destination may have.") { $0.checkpoint },
+        ]
+    )
+
+    static let rowsDescription = ResponseDescription(
+        status: 200,
+        about: "The rows.",
+        schema: .string(),
+        mediaType: mediaType
+    )
+
+    private static let page = Reply<EntryPage>([rowsDescription]) { page, _ in
+        var bytes = BackupPage.header(next: page.next)
+        for item in page.entries { BackupRow(key: item.key, item.entry).encode(into: &bytes) }
+        return response(rows: bytes)
+    }
+
+    static func response(rows bytes: [UInt8]) -> Response {
+        let headers: HTTPFields = [.contentType: mediaType, .cacheControl: "no-store"]
+        return Response(status: .ok, headers: headers, body: .init(byteBuffer: ByteBuffer(bytes: bytes)))
+    }
+
+    @Sendable private static func completion(_ body: inout Body) -> (timestamp: Timestamp, disk: String?) {
+        (timestamp(&body), body.optional("disk", .bytes(1...64, example: "b1/2049"), "Names a folder's file system."))
+    }
+
+    // MARK: Restore
+
+    private var restoreRoutes: [Route] {
+        [
+            Route(
+                .put("/v1/restore"),
+                "Begins the restore of a backup into a cluster that was started with `--restore`, or continues it.",
+                for: .admins,
+                body: Self.choice,
+                reply: .value(Self.state),
+                problems: [Self.refused]
+            ) { call in
+                try Self.requireOperator(call.context)
+                return try await gate.begin(call.body.source, level: call.body.level)
+            },
+            Route(
+                .put("/v1/restore/rows"),
+                "Loads consecutive rows of the backup.",
+                for: .admins,
+                query: [Self.backup.description, Self.offset.description, Self.confirmed.description],
+                largeBody: Self.rows,
+                bytesLimit: Self.bytesLimit,
+                reply: .nothing,
+                problems: [Self.refused]
+            ) { call in
+                let backup = try Self.required(Self.backup, call).value
+                let entries = try Self.entries(call.body.bytes, of: backup)
+                let offset = UInt64(try Self.required(Self.offset, call))
+                let confirmed = try call.parameter(Self.confirmed).map { UInt64($0) }
+                try await restore.load(entries, at: offset, of: backup, confirmed: confirmed)
+            },
+            Route(
+                .put("/v1/restore/completion"),
+                "Opens the restored cluster, with its effects held. Repeat it until `phase` is `complete`.",
+                for: .admins,
+                reply: .value(Self.state),
+                problems: [Self.refused]
+            ) { call in
+                try Self.requireOperator(call.context)
+                return try await restore.finish()
+            },
+        ]
+    }
+
+    private static let rows = Operation.BodyDescription(bytesLimit: rowsBytesLimit, mediaType: mediaType) {
+        (.string(), .string("@rows"))
+    }
+
+    @Sendable private static func bytesLimit(_ call: Call<Void>) throws -> Int {
+        try requireOperator(call.context)
+        guard call.request.mediaType == mediaType else { throw Problem.mediaType(mustBe: mediaType) }
+        return rowsBytesLimit
+    }
+
+    @Sendable private static func timestamp(_ body: inout Body) -> Timestamp {
+        body.required("timestamp", FormRule<DecimalTimestamp>()).value
+    }
+
+    @Sendable private static func choice(_ body: inout Body) -> (source: RestoreState.Source, level: UInt32) {
+        let source = RestoreState.Source(
+            cluster: body.required("cluster", .bytes(1...255, example: "gala"), "The cluster that was backed up."),
+            timestamp: timestamp(&body),
+            keys: UInt64(body.required("keys", count))
+        )
+        return (source, UInt32(body.required("level", level, "The backup's feature level.")))
+    }
+
+    private static let state = ResponseSchema<RestoreState>(
+        "RestoreState",
+        [
+            .choice("phase", RestoreState.Phase.allCases.map(\.name)) { $0.phase.name },
+            .integer("loaded", "The number of rows that have been loaded.") { Int64(clamping: $0.loaded) },
+            .integer("concurrency", "How many requests with rows to send at once.") { _ in concurrentLoads },
+            .time("opensAt", .orAbsent, "The earliest time at which the restore can complete.") { $0.opensAt },
+        ]
+    )
+
+    @inline(never)
+    private static func entries(_ bytes: [UInt8], of backup: Timestamp) throws(Problem) -> [EntryPage.Entry] {
+        var reader = BackupRowReader(bytes[...])
+        var entries: [EntryPage.Entry] = []
+        do throws(MalformedRows) {
+            while let row = try reader.next() { entries.append(try EntryPage.Entry(row, of: backup)) }
+        } catch {
+            throw .invalid(pointer: "", "must be rows of the backup, but \(error)")
+        }
+        return entries
+    }
+
+    // MARK: Requests
+
+    @inline(never)
+    static func requireOperator(_ context: APIContext) throws(Problem) {
+        guard context.caller?.session != nil else { return }
+        var problem = Problem.forbidden
+        problem.detail = "Backups need an operator's account, from the accounts file."
+        throw problem
+    }
+
+    @inline(never)
+    static func required<R, Input>(_ parameter: QueryParameter<R>, _ call: Call<Input>) throws -> R.Value {
+        if let value = try call.parameter(parameter) { return value }
+        throw Problem.invalid(parameter: parameter.name, "is required")
+    }
+}

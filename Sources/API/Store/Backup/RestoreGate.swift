@@ -1,0 +1,131 @@
+package import APIKit
+internal import APIPlatform
+package import DomainBackup
+internal import HTTPTypes
+package import Hummingbird
+internal import KVStore
+internal import NIOCore
+internal import Synchronization
+
+/// Keeps a node's requests and services away from the store while a restore fills it.
+///
+/// Every node reads the stored state when it starts, so a restart without `--restore` does not open the gate.
+package final class RestoreGate: Sendable {
+    private enum Position: UInt8, AtomicRepresentable {
+        case open
+        /// The node has not read the state yet, and expects no restore.
+        case unknown
+        case restoring
+    }
+
+    /// The node was started with `--restore` in a cluster that is not for one.
+    package struct ClusterInUse: Error, CustomStringConvertible {
+        package let description = """
+            --restore needs a new cluster, but this one holds data, or another node was started without --restore. \
+            To restore, start all nodes on empty data directories with --bootstrap --restore.
+            """
+    }
+
+    package let restore: ClusterRestore
+    private let position = Atomic(Position.open)
+
+    package init(_ restore: ClusterRestore) { self.restore = restore }
+
+    package var isOpen: Bool { position.load(ordering: .acquiring) == .open }
+    package var isRestoring: Bool { position.load(ordering: .acquiring) == .restoring }
+
+    /// Closes the gate until ``refresh()`` finds the cluster open. Call it before the node serves.
+    ///
+    /// - Parameter expectsRestore: Whether the node was started with `--restore`.
+    package func close(expectsRestore: Bool) {
+        position.store(expectsRestore ? .restoring : .unknown, ordering: .releasing)
+    }
+
+    /// Reads the stored state.
+    ///
+    /// - Throws: ``ClusterInUse``, or an error of the store.
+    package func refresh() async throws {
+        let before = position.load(ordering: .acquiring)
+        if before == .open { return }
+        let state = try await restore.join(expectsRestore: before == .restoring)
+        if state.isOpen {
+            guard before == .unknown || state.phase == .complete else { throw ClusterInUse() }
+            position.store(.open, ordering: .releasing)
+        } else {
+            // A concurrent call may have read a later state.
+            _ = position.compareExchange(expected: .unknown, desired: .restoring, ordering: .acquiringAndReleasing)
+        }
+    }
+
+    /// Chooses the backup. The request can arrive before any node has recorded that the new cluster waits for one.
+    func begin(_ source: RestoreState.Source, level: UInt32) async throws -> RestoreState {
+        do { try await refresh() } catch {
+            guard error is ClusterInUse else { throw Problem(KeyValueError.noLeader, location: "/v1/restore") }
+        }
+        return try await restore.begin(source, level: level)
+    }
+}
+
+/// Serves only monitoring and operators while the gate is closed. The fast paths decline all requests meanwhile.
+package struct RestoreMiddleware: RouterMiddleware {
+    package typealias Context = APIContext
+
+    private static let servedPaths = ["/livez", "/readyz", "/metrics", "/v1/cluster", "/v1/restore"]
+    private static let loginBytesLimit = 16 << 10
+
+    private let gate: RestoreGate
+    private let sessions: Sessions
+
+    package init(_ gate: RestoreGate, _ sessions: Sessions) {
+        self.gate = gate
+        self.sessions = sessions
+    }
+
+    package func handle(_ request: Request, context: APIContext, next: NextResponder) async throws -> Response {
+        if gate.isOpen { return try await next(request, context) }
+        let path = request.uri.path
+        if Self.servedPaths.contains(where: { path == $0 || path.hasPrefix($0 + "/") }) {
+            return try await next(request, context)
+        }
+        if !gate.isRestoring, Self.isDiagnosticRead(request) { return try await next(request, context) }
+        var request = request
+        if try await isOperatorLogin(&request) { return try await next(request, context) }
+        if !gate.isRestoring {
+            do { try await gate.refresh() } catch {
+                // Operators need the console most without a quorum, and no user can sign in then.
+                guard path == "/sign-in" else { throw Problem(KeyValueError.noLeader, location: path) }
+                return try await next(request, context)
+            }
+        }
+        guard gate.isOpen else { throw Problem.restoring }
+        return try await next(request, context)
+    }
+
+    /// Whether a request must be served without a quorum, and so before the state of the restore can be read.
+    private static func isDiagnosticRead(_ request: Request) -> Bool {
+        guard request.isRead, ConfigurationGate.isExempt(request.uri.path) else { return false }
+        return !request.uri.path.hasPrefix("/v1/kv") || (try? Query(of: request).text("consistency")) == "stale"
+    }
+
+    /// An operator's account is in a file, so logging in to it does not use the store.
+    private func isOperatorLogin(_ request: inout Request) async throws -> Bool {
+        guard request.method == .post, request.uri.path == "/v1/sessions",
+            let length = request.headers[.contentLength].flatMap({ Int($0) }), length <= Self.loginBytesLimit
+        else { return false }
+        let body = try await request.collectBody(upTo: length)
+        guard case .object(let members)? = try? JSONParser.parse(body),
+            !members.contains(where: { $0.name == "email" }),
+            case .string(let name)? = members.first(where: { $0.name == "username" })?.value
+        else { return false }
+        return Username(name).map(sessions.isOperator) ?? false
+    }
+}
+
+extension Problem {
+    static let restoring = Problem(
+        status: .serviceUnavailable,
+        code: "restoring",
+        title: "The cluster is being restored from a backup.",
+        headers: [.retryAfter: "30"]
+    )
+}

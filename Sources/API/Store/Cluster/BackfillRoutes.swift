@@ -1,0 +1,52 @@
+internal import APIKit
+internal import APIPlatform
+internal import KVStore
+
+/// The progress of building new indexes for existing data.
+package struct BackfillRoutes: RouteGroup {
+    static let title = "Backfills"
+    static let about = """
+        After an upgrade is finalized, the cluster builds the new level's indexes for its existing data. Until one is \
+        readable, the lists and searches that use it are slower.
+        """
+    static let problems: [ProblemKind] = []
+
+    private static let backfill = ResponseSchema<BackfillStatus>(
+        "Backfill",
+        [
+            .text("name") { $0.backfill.name }, .integer("level") { Int64($0.backfill.level.rawValue) },
+            .choice("state", Backfill.State.allCases.map(\.rawValue)) { $0.state.rawValue },
+            .integer("percent") { Int64($0.percent) },
+            .integer("rows", .orAbsent) { $0.rows.map(Int64.init(clamping:)) },
+            .text("lastError", .orAbsent) { $0.lastError },
+        ]
+    )
+    private static let list = ResponseSchema<[BackfillStatus]>(
+        "Backfills",
+        [.member("items", .list(of: backfill)) { $0 }]
+    )
+
+    private let backfills: Backfills
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        backfills = Backfills(platform.services.database, capabilities: platform.registry.capabilities)
+    }
+
+    var routes: [Route] {
+        [
+            Route(.get("/v1/cluster/backfills"), "Lists all backfills.", for: .admins, reply: .value(Self.list)) { _ in
+                try await backfills.statuses()
+            }
+        ]
+    }
+
+    func setupChecks() async -> [SetupCheck] {
+        let statuses = (try? await backfills.statuses()) ?? []
+        return statuses.compactMap { status in
+            status.lastError.map {
+                SetupCheck("backfill", .warning, "\(status.backfill.name) fails: \($0). Run galactl verify")
+            }
+        }
+    }
+}

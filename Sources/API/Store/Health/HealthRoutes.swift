@@ -1,0 +1,93 @@
+package import APIKit
+package import APIPlatform
+package import Hummingbird
+
+/// `/livez`, `/readyz` and `/metrics`, for monitoring. They expose no user data.
+package struct HealthRoutes: Sendable {
+    let cluster: any ClusterInspector
+    package let requests: RequestMetrics
+    package let budget: MemoryBudget
+    let connections: ConnectionCount
+    /// Nil on a node without a platform.
+    package let maintenance: MaintenanceService?
+    /// Nil on a node without a platform.
+    package let work: JobService?
+    /// Nil on a node without a platform.
+    package let verified: VerificationResult?
+    let groups: [any RouteGroup]
+
+    package init(
+        cluster: any ClusterInspector,
+        requests: RequestMetrics,
+        budget: MemoryBudget,
+        connections: ConnectionCount,
+        maintenance: MaintenanceService?,
+        work: JobService?,
+        verified: VerificationResult?,
+        groups: [any RouteGroup]
+    ) {
+        self.cluster = cluster
+        self.requests = requests
+        self.budget = budget
+        self.connections = connections
+        self.maintenance = maintenance
+        self.work = work
+        self.verified = verified
+        self.groups = groups
+    }
+
+    /// - Parameter operators: The routes that require an admin's token, if `/metrics` is one of them.
+    package func add(to router: some RouterMethods<APIContext>, operators: (some RouterMethods<APIContext>)?) {
+        router.resource("/livez", [.get: { _, _ in .text("ok\n") }])
+        router.resource("/readyz", [.get: ready])
+        guard let operators else { return router.resource("/metrics", [.get: metrics]) }
+        operators.resource("/metrics", [.get: metrics])
+    }
+
+    /// Returns 200 if this node knows a leader for every partition and passes all other readiness checks.
+    ///
+    /// With `?verbose`, the body has one line per check.
+    private func ready(_ request: Request, _ context: APIContext) async throws -> Response {
+        let checks = await cluster.checks()
+        let isReady = checks.allSatisfy(\.holds)
+        var text = ""
+        if try Query(of: request).contains("verbose") {
+            for check in checks {
+                text +=
+                    (check.holds ? "[+] " : "[-] ") + check.name + (check.detail.isEmpty ? "" : ": " + check.detail)
+                    + "\n"
+            }
+        }
+        text += isReady ? "ready\n" : "not ready\n"
+        return .text(text, status: isReady ? .ok : .serviceUnavailable)
+    }
+
+    private func metrics(_ request: Request, _ context: APIContext) async throws -> Response {
+        let own = [
+            MetricFamily(
+                "gala_http_connections",
+                .gauge,
+                help: "Open connections.",
+                value: Double(connections.open)
+            ),
+            MetricFamily(
+                "gala_http_connections_refused_total",
+                .counter,
+                help: "Connections rejected because of the connection limit.",
+                value: Double(connections.refused)
+            ),
+            MetricFamily(
+                "gala_http_held_bytes",
+                .gauge,
+                help: "Bytes reserved for request bodies and large responses.",
+                value: Double(budget.held)
+            ),
+        ]
+        var families =
+            requests.families + own + (maintenance?.counts.families ?? [])
+            + (await work?.metrics ?? []) + (verified?.families ?? [])
+            + (await cluster.healthMetrics()) + (await cluster.metrics())
+        for group in groups { families += await group.metrics() }
+        return .text(PrometheusText.text(families), type: PrometheusText.mediaType)
+    }
+}

@@ -1,0 +1,87 @@
+package import APIKit
+package import APIPlatform
+internal import DomainBackup
+internal import HTTPTypes
+package import Hummingbird
+internal import KVStore
+internal import ServiceLifecycle
+
+/// `POST /v1/verify`: verifies all financial records at one snapshot. Restricted to operators, because it reads
+/// everything.
+package struct VerificationRoutes: Sendable {
+    package let verification: Verification
+    package let timestamps: TimestampResolver
+    package let result: VerificationResult
+
+    package init(verification: Verification, timestamps: TimestampResolver, result: VerificationResult) {
+        self.verification = verification
+        self.timestamps = timestamps
+        self.result = result
+    }
+
+    package func add(to router: some RouterMethods<APIContext>) { router.resource("/v1/verify", [.post: verify]) }
+
+    private func verify(_ request: Request, _ context: APIContext) async throws -> Response {
+        let snapshotTimestamp = try await timestamps.timestamp(Query(of: request))
+        if Self.wantsProgress(request) { return progressResponse(at: snapshotTimestamp, context) }
+        let report = try await run(at: snapshotTimestamp) { _ in }
+        return .json(Self.json(report), headers: [.cacheControl: "no-store"])
+    }
+
+    func run(
+        at timestamp: Timestamp?,
+        progress: @escaping @Sendable (VerificationProgress) -> Void
+    ) async throws -> VerificationReport {
+        // Verification can take minutes and must not delay shutdown.
+        let report = try await cancelWhenGracefulShutdown {
+            try await verification.run(at: timestamp, progress: progress)
+        }
+        result.note(report)
+        // The report is valid even if the cluster cannot write.
+        try? await record(report)
+        return report
+    }
+
+    private func record(_ report: VerificationReport) async throws {
+        let database = timestamps.database
+        try await FailedVerification.note(breaches: report.breachCount, at: report.at, in: database)
+        guard report.holds else { return }
+        try await RecoveryHold.end(verifiedAt: report.at, in: database)
+        if database.recoveredAt > .zero, report.at >= database.recoveredAt {
+            try await database.unpin(RecoveryPin.timestamp)
+        }
+    }
+
+    static func json(_ report: VerificationReport) -> JSON {
+        let counts = report.counts
+        let additional = counts.additional.sorted { $0.key < $1.key }.map { ($0.key, JSON.int($0.value)) }
+        let sums = report.sums.map { sum in
+            JSON.object([
+                ("currency", .string(sum.currency.code)), ("debits", .string(String(sum.debits))),
+                ("credits", .string(String(sum.credits))), ("pendingDebits", .string(String(sum.pendingDebits))),
+                ("pendingCredits", .string(String(sum.pendingCredits))),
+            ])
+        }
+        let breaches = report.breaches.map { breach in
+            JSON.object([("rule", .string(breach.rule)), ("detail", .string(breach.detail))])
+        }
+        return .object([
+            ("holds", .bool(report.holds)), ("at", .string(String(report.at.rawValue))),
+            ("time", .string(report.at.instant.description)),
+            (
+                "counts",
+                .object(
+                    [
+                        ("accounts", .int(counts.accounts)), ("entries", .int(counts.entries)),
+                        ("holds", .int(counts.holds)), ("transfers", .int(counts.transfers)),
+                        ("donations", .int(counts.donations)), ("topUps", .int(counts.topUps)),
+                        ("payments", .int(counts.payments)), ("refunds", .int(counts.refunds)),
+                        ("requests", .int(counts.requests)), ("events", .int(counts.events)),
+                        ("reservations", .int(counts.reservations)), ("tickets", .int(counts.tickets)),
+                    ] + additional
+                )
+            ),
+            ("currencies", .array(sums)), ("breachCount", .int(report.breachCount)), ("breaches", .array(breaches)),
+        ])
+    }
+}

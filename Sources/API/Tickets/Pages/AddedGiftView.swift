@@ -1,0 +1,91 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIPlatform
+internal import KVStore
+
+/// The gift that a buyer adds to a purchase, for the template `added-gift`.
+struct AddedGiftView: Sendable {
+    /// The currency sign, while a gift can be added.
+    private(set) var sign: String?
+    /// The amount, once the places are paid.
+    private(set) var amount: String?
+    /// The donation's page, once it has begun.
+    private(set) var address: String?
+    /// The amount that was paid for the places and the gift together.
+    private(set) var charge: String?
+    /// Whether the gift is a second payment, as it is until an upgrade is finalized.
+    private(set) var isSeparate = false
+
+    /// Creates the field for held places, and fills in the gift that was chosen earlier.
+    init?(offeredWith held: Reservation, _ event: Event, form: inout Form, _ platform: Platform) {
+        guard held.total.amount > 0, event.acceptsDonations, platform.services.database.level >= .realMoney else {
+            return nil
+        }
+        isSeparate = !Self.isOnePayment(platform)
+        sign = MoneyText.sign(held.currency)
+        form.suggest(held.addedGift.map { MoneyText.plain(Money($0, held.currency)) }, for: "gift")
+    }
+
+    /// Creates the note for paid places.
+    ///
+    /// - Parameter pass: The visitor's. That of a mailed link opens only the reservation.
+    init?(madeWith paid: Reservation, pass: GuestPass?) {
+        guard let gift = paid.addedGift else { return nil }
+        charge = MoneyText.short(paid.total(withGift: gift))
+        amount = MoneyText.short(Money(gift, paid.currency))
+        if case .object = pass?.scope { return }
+        address = paid.addedDonation.map { "/me/gifts/\($0)" }
+    }
+
+    /// Returns the form's gift in minor units; nil if there is none or it is invalid.
+    static func typed(in form: Form, _ currency: Currency) -> Int64? {
+        form.text("gift").flatMap { MoneyText.amount($0, in: currency) }.flatMap { $0 > 0 ? $0 : nil }
+    }
+
+    /// Saves the form's gift before the places are paid for. Places that are no longer held stay as they are.
+    ///
+    /// - Throws: ``FormRejection`` if the buyer has not seen the total yet; see ``PurchaseTotal``.
+    static func save(_ call: PageCall, _ id: ReservationID, _ platform: Platform) async throws {
+        let user = try call.user()
+        let shown = try await platform.tickets.reservations.reservation(id, for: user)
+        let held = shown.reservation
+        let amount = typed(in: call.form, held.currency)
+        let total = held.total(withGift: amount)
+        let review = tr("The total is \(MoneyText.short(total)). Please check it and press the button again")
+        if let open = shown.payment, open.awaitsCheckout, amount != held.addedGift {
+            // The buyer went back and changed the gift. The open card page would charge the earlier one.
+            try await call.repeating { _ = try await platform.payments.cancel(open.id, by: user) }
+            throw FormRejection(form: call.form.renewed().withNotice(review), status: 200)
+        }
+        guard shown.status == .held else { return }
+        if call.form.text("gift") != nil { try await validate(call, held, platform) }
+        let seen = call.form.text(PurchaseTotal.field).flatMap { Int64($0) } ?? held.total.amount
+        guard seen == total.amount else { throw FormRejection(form: call.form.withNotice(review), status: 200) }
+        guard amount != nil || held.addedGift != nil else { return }
+        try await call.repeating {
+            try await platform.addedGifts.set(amount, inSamePayment: isOnePayment(platform), for: id, by: user)
+        }
+    }
+
+    private static func isOnePayment(_ platform: Platform) -> Bool {
+        platform.services.database.level >= .twoPartCharges
+    }
+
+    private static func validate(_ call: PageCall, _ held: Reservation, _ platform: Platform) async throws {
+        let isFromCard = call.form.text("source") == "card"
+        let balances = try await isFromCard ? [] : platform.wallets.balances(of: held.holder)
+        let balance = balances.first { $0.available.currency == held.currency }?.available.amount ?? 0
+        try call.read { form in
+            let label = tr("Add a gift")
+            guard let amount = form.amount("gift", label, in: held.currency, allowingZero: true), amount > 0 else {
+                return
+            }
+            let charge = isOnePayment(platform) ? held.total(withGift: amount) : Money(amount, held.currency)
+            if isFromCard, let fault = platform.cardFault(in: charge) {
+                form.refuse("gift", label, fault)
+            } else if !isFromCard, balance < held.total.amount + amount {
+                form.refuse("gift", label, tr("Your wallet does not have enough for the tickets and this gift."))
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import KVStore
+
+struct EventCopyPages: OrganizerPageGroup {
+    let lookup: OrganizerLookup
+
+    var routes: [PageRoute] { [PageRoute("/organize/{event}/copy", for: .users, show: show, send: copy)] }
+
+    private struct View: Sendable {
+        let hasDate: Bool
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let event = try await lookup.event(call).record
+        var form = call.form
+        form.suggest(event.details.name, for: "name")
+        // 52 weeks later is the same day of the week. The time of day is copied as text, whatever the clocks do.
+        if let local = LocalTime.text(event.details.starts, in: event.pageTimeZone),
+            let day = CalendarDate(String(local.prefix(10))), day.year < 9_999
+        {
+            form.suggest("\(day.adding(days: 364))\(local.dropFirst(10))", for: "startsAt")
+        }
+        return .page(
+            "event-copy",
+            View(hasDate: event.details.starts != nil),
+            title: "Copy " + event.details.name,
+            form: form
+        )
+    }
+
+    @Sendable private func copy(_ call: PageCall) async throws -> PageReply {
+        let event = try await lookup.event(call).record
+        let (name, starts) = try call.read { form in
+            (
+                form.required("name", "Name", .text(1...200)),
+                form.time("startsAt", "Begins", in: event.pageTimeZone ?? "UTC")
+            )
+        }
+        let key = try call.formKey(for: .copyEvent.with(event.id))
+        return try await call.confirming("We are copying the event") {
+            let response = try await call.runIdempotent {
+                try await platform.eventCopies.copy(
+                    event.id,
+                    name: name,
+                    starts: starts,
+                    by: call.user(),
+                    once: key,
+                    answer: EventCopyRoutes.created
+                )
+            }
+            return .redirect("/organize/\(try response.made(EventID.self))")
+        }
+    }
+}

@@ -1,0 +1,164 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIPlatform
+
+/// The public view of an event, for the template `event`.
+struct EventView: Sendable {
+    let path: String
+    let picture: String
+    let name: String
+    let lead: String?
+    let story: [String]
+    let when: String?
+    let zone: String?
+    let location: String?
+    let isCancelled: Bool
+    /// The number of places left across all ticket types; nil if unlimited.
+    let left: String?
+    let types: [PlaceView]
+    /// The reason no tickets can be selected; nil if some can.
+    let closed: String?
+    let hasPrices: Bool
+    let action: String
+    let hint: String
+    /// The refund and transfer rules.
+    let rules: [String]
+    /// The places that the visitor holds or is waiting for.
+    let holdings: [Holding]
+    /// The URL of the organizer dashboard; nil unless the visitor is an organizer.
+    let desk: String?
+    var presentation: EventPresentation?
+    /// Whether the form asks for a guest's name and address. Guests need a card to pay, or a mail to confirm.
+    var admitsGuests = false
+    var organizer: OrganizerByline?
+    /// What gifts have raised; nil if the event is cancelled.
+    var progress: CauseProgress?
+    /// The URL of the gift form; nil if the event takes no gifts.
+    let giftForm: String?
+
+    struct Holding: Sendable {
+        let text: String
+        let address: String
+        let action: String
+    }
+
+    init(_ event: Event, _ places: Availability, _ form: Form, holdings: [Holding], isOrganizer: Bool, now: Instant) {
+        let details = event.details
+        path = "/events/\(event.id)"
+        // The table illustration, in the same palette as the event's cover image.
+        picture = "scene-table-" + (CoverImages.name(of: event.id).split(separator: "-").last ?? "dusk.svg")
+        name = details.name
+        let paragraphs = details.description?.paragraphs ?? []
+        lead = paragraphs.first.flatMap { $0.count <= 240 ? $0 : nil }
+        story = Array(paragraphs.dropFirst(lead == nil ? 0 : 1))
+        when = details.starts.map { TimeText.span($0, details.ends, in: details.timeZone, now: now) }
+        zone = TimeText.zone(details.timeZone)
+        location = details.location
+        isCancelled = event.status == .cancelled
+        left = places.capacity.available.map { places in
+            let count = CountText.capital(CountText.number(places))
+            return tr(places, "\(count) ticket left", "\(count) tickets left")
+        }
+        types = places.types.enumerated().map {
+            PlaceView($1, at: $0, of: event, form, isOnly: places.types.count == 1, now)
+        }
+        let isOpen = event.status == .open && types.contains(where: \.canBeChosen)
+        closed = isOpen ? nil : Self.closed(event, places, now)
+        hasPrices = places.types.contains { $0.type.details.price > 0 }
+        action = hasPrices ? tr("Hold these tickets") : tr("Register")
+        hint =
+            hasPrices
+            ? tr("We will hold them for a few minutes while you pay.")
+            : tr("Registration is free. You will get your ticket immediately.")
+        rules = Self.rules(places.types.map(\.type), in: details.timeZone, now)
+        self.holdings = holdings
+        giftForm = event.acceptsDonations ? "/causes/\(event.id)#give" : nil
+        desk = isOrganizer ? "/organize/\(event.id)" : nil
+    }
+
+    private static func closed(_ event: Event, _ places: Availability, _ now: Instant) -> String {
+        switch event.status {
+        case .cancelled: tr("No tickets are on sale.")
+        case .closed: tr("Tickets are no longer on sale.")
+        case .open where event.details.isOver(at: now): tr("This event is over.")
+        case .open where places.types.isEmpty: tr("No tickets are needed.")
+        case .open: tr("Nothing can be booked at the moment.")
+        }
+    }
+
+    private static func rules(_ types: [TicketType], in zone: String?, _ now: Instant) -> [String] {
+        guard !types.isEmpty else { return [] }
+        let untils = Set(types.map(\.details.refundableUntil))
+        var rules: [String] = []
+        if untils.count == 1, let until = untils.first ?? nil {
+            let day = TimeText.span(until, nil, in: zone, now: now)
+            rules.append(
+                until > now
+                    ? tr("Return your tickets by \(day) for a full refund.")
+                    : tr("Tickets could be returned until \(day). Now only the organizer can refund them.")
+            )
+        } else if untils == [nil] {
+            rules.append(tr("Only the organizer can refund a ticket."))
+        } else {
+            for type in types {
+                let until = type.details.refundableUntil.map { TimeText.span($0, nil, in: zone, now: now) }
+                rules.append(
+                    "\(type.details.name): " + (until.map { tr("refundable until \($0)") } ?? tr("no refund")) + "."
+                )
+            }
+        }
+        if types.allSatisfy(\.details.isTransferable) {
+            rules.append(tr("You can transfer a ticket to someone else from your page."))
+        }
+        return rules
+    }
+}
+
+/// A ticket type in the selection form.
+struct PlaceView: Sendable {
+    let name: String
+    let price: String
+    let state: String
+    /// The form field's name and id.
+    let field: String
+    let options: [Option]
+    let canBeChosen: Bool
+    let error: String?
+    /// The URL of the waitlist; nil unless the type is on sale and sold out.
+    let waitlist: String?
+
+    struct Option: Sendable {
+        let count: Int64
+        let isChosen: Bool
+    }
+
+    init(_ places: Availability.OfType, at index: Int, of event: Event, _ form: Form, isOnly: Bool, _ now: Instant) {
+        let details = places.type.details
+        name = details.name
+        price = MoneyText.price(places.type.price)
+        field = PlaceChoice.name(at: index)
+        let left = places.places.available
+        let maxPlaces = min(details.placesPerUser, left ?? .max, ReservationDraft.placesLimit / details.admits)
+        let field = field
+        let typed = form.text(field).flatMap { Int64($0) }
+        let chosen = min(typed ?? (isOnly ? 1 : 0), max(0, maxPlaces))
+        options =
+            places.isOnSale && maxPlaces > 0 ? (0...maxPlaces).map { Option(count: $0, isChosen: $0 == chosen) } : []
+        canBeChosen = !options.isEmpty
+        error = form.faults.first { $0.name == field }?.detail
+        let isSoldOut = places.isOnSale && maxPlaces <= 0
+        waitlist = isSoldOut ? "/events/\(event.id)/waitlist?type=\(places.type.id)" : nil
+        if isSoldOut {
+            state = tr("Sold out. More tickets may become available.")
+        } else if let starts = details.saleStarts, now < starts {
+            state = tr("On sale from \(TimeText.span(starts, nil, in: event.details.timeZone, now: now))")
+        } else if !places.isOnSale {
+            state = tr("No longer sold")
+        } else {
+            let guests = details.admits > 1 ? tr("For \(details.admits) guests, whom you can name later.") : nil
+            state = [guests, left.map { tr("\(MoneyText.grouped($0.magnitude)) left") }].compactMap(\.self).joined(
+                separator: " "
+            )
+        }
+    }
+}

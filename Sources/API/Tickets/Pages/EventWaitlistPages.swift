@@ -1,0 +1,40 @@
+internal import APIFrame
+internal import APIPlatform
+internal import KVStore
+
+/// An event's waitlist, for its organizers.
+struct EventWaitlistPages: OrganizerPageGroup {
+    let lookup: OrganizerLookup
+
+    var routes: [PageRoute] { [PageRoute("/organize/{event}/waitlist", for: .users, show: show)] }
+
+    private struct View: Sendable {
+        struct Row: Sendable {
+            let who: String
+            let since: String
+            let quantity: Int64
+            let type: String
+        }
+
+        let entries: [Row]
+        let more: String?
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let event = try await lookup.event(call).record
+        let page = try await platform.tickets.waitlist.queue(of: event.id, for: call.user(), call.page(limit: 50))
+        let names = try await lookup.names(page.items.map { .acting($0.entry.user) })
+        let types = try await platform.tickets.types.availability(of: event.id).types.map(\.type)
+        let times = EventTimeFormatter(event, platform.services.now)
+        let rows = page.items.map(\.entry).map { entry in
+            View.Row(
+                who: names[entry.user] ?? "Someone",
+                since: times.text(entry.made),
+                quantity: entry.quantity,
+                type: types.first { $0.id == entry.type }?.details.name ?? "Ticket"
+            )
+        }
+        let view = View(entries: rows, more: call.next(page))
+        return .page("event-waitlist", view, title: "Waitlist: " + event.details.name)
+    }
+}

@@ -1,0 +1,61 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIKit
+internal import APIPlatform
+internal import KVStore
+
+/// Offline payments for tickets, and those that staff must refund.
+struct OfflineSalePages: OrganizerPageGroup {
+    let lookup: OrganizerLookup
+
+    var routes: [PageRoute] { [PageRoute("/organize/{event}/offline-sales", for: .users, show: show, send: end)] }
+
+    private struct View: Sendable {
+        struct Row: Sendable {
+            let id: String
+            let who: String
+            let details: String
+            let amount: String
+            let state: String
+            let tone: String
+            let isKept: Bool
+        }
+
+        let sales: [Row]
+        /// The sum that staff must return; nil if there is none.
+        let dueBack: String?
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let (event, user) = (try await lookup.event(call).record, try call.user())
+        let all = try await ListCursor { try await platform.staffOrders.offlineSales(of: event.id, for: user, $0) }
+            .collect()
+        let due = all.filter(\.isDueBack)
+        let rows = (due + all.filter { !$0.isDueBack }).map { listed in
+            let sale = listed.sale
+            var (state, tone) = listed.isDueBack ? ("To return", "warn") : ("Received", "good")
+            if !sale.isKept { (state, tone) = (sale.isVoid ? "Void" : "Returned", "") }
+            let details = [DonorsText.day(sale.date), sale.method.name, sale.reference].compactMap(\.self)
+            return View.Row(
+                id: sale.id.description,
+                who: listed.name ?? "A former guest",
+                details: details.joined(separator: " · "),
+                amount: MoneyText.exact(sale.money),
+                state: state,
+                tone: tone,
+                isKept: sale.isKept
+            )
+        }
+        let sum = Money(due.reduce(0) { $0 + $1.sale.money.amount }, event.currency)
+        let view = View(sales: rows, dueBack: due.isEmpty ? nil : MoneyText.exact(sum))
+        return .page("offline-sales", view, title: "Offline payments: " + event.details.name)
+    }
+
+    @Sendable private func end(_ call: PageCall) async throws -> PageReply {
+        let event = try await lookup.event(call).record
+        guard let id = call.form.text("sale").flatMap({ ReservationID($0) }) else { throw Problem.notFound() }
+        let ending: StaffOrders.Ending = call.form.text("step") == "void" ? .void : .returned(on: event.today(platform))
+        try await call.repeating { try await platform.staffOrders.end(id, of: event.id, as: ending, by: call.user()) }
+        return .redirect("/organize/\(event.id)/offline-sales")
+    }
+}

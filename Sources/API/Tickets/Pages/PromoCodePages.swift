@@ -1,0 +1,183 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// An event's promo codes.
+struct PromoCodePages: OrganizerPageGroup {
+    let lookup: OrganizerLookup
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/organize/{event}/codes", for: .users, show: showAll, send: make),
+            PageRoute("/organize/{event}/codes/edit", for: .users, keeping: ["code"], show: showOne, send: change),
+            PageRoute(sendingTo: "/organize/{event}/codes/end") { try await end($0) },
+        ]
+    }
+
+    // MARK: Listing and creating
+
+    private struct Row: Sendable {
+        let code: String
+        let editor: String
+        let discount: String
+        let uses: String
+        let hasEnded: Bool
+
+        init(_ used: PromoCodes.Used, at now: Instant) {
+            code = used.code.code
+            editor = "/organize/\(used.code.event)/codes/edit?code=\(URLText.encoded(code))"
+            discount =
+                switch used.code.discount {
+                case .percent(let percent): "\(percent) % off"
+                case .amount(let amount): MoneyText.short(Money(amount, used.currency)) + " off"
+                }
+            let limit = used.code.ticketLimit.map { " of \($0)" } ?? ""
+            let budget = used.code.budget.map { ", at most \(MoneyText.short(Money($0, used.currency))) off in total" }
+            uses = "\(used.tickets)\(limit) used" + (budget ?? "")
+            hasEnded = used.code.hasEnded(at: now)
+        }
+    }
+
+    private struct All: Sendable {
+        let currency: String
+        let codes: [Row]
+        let more: String?
+    }
+
+    @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
+        let event = try await lookup.event(call).record
+        let page = try await platform.tickets.promoCodes.list(of: event.id, for: call.user(), call.page(limit: 50))
+        let view = All(
+            currency: event.currency.code,
+            codes: page.items.map { Row($0, at: platform.services.now) },
+            more: call.next(page)
+        )
+        return .page("promo-codes", view, title: "Promo codes for " + event.details.name)
+    }
+
+    @Sendable private func make(_ call: PageCall) async throws -> PageReply {
+        let event = try await lookup.event(call).record
+        let code = try call.read { form in
+            let code = form.required("code", "Code", .text(1...40)).composed
+            if code.contains(where: \.isWhitespace) { form.refuse("code", "Code", "Please enter it without spaces.") }
+            return PromoCode(
+                code,
+                for: event.id,
+                discount: .percent(form.requiredNumber("percent", "Per cent off", 1...100)),
+                budget: form.amount("budget", "Maximum total discount", in: event.currency),
+                ticketLimit: form.number("limit", "Ticket limit", 1...TicketTypeDetails.greatestQuantity)
+            )
+        }
+        let choice = ["code", "percent", "limit", "budget"].map { JSONInput.string(call.form.text($0) ?? "") }
+        let key = try call.key(for: .createPromoCode.with(event.id), choosing: .array(choice))
+        do {
+            _ = try await call.runIdempotent {
+                try await platform.tickets.promoCodes.make(code, by: call.user(), once: key) { used in
+                    PromoCodeRoutes.code.recorded(used, location: "/v1/events/\(event.id)/promo-codes")
+                }
+            }
+        } catch let error as DomainError where error.matches(ProblemKind.promoCodeTaken) {
+            var form = call.form.renewed()
+            form.refuse("code", "Code", "The event already has this code.")
+            throw FormRejection(form: form, status: 409)
+        }
+        return .redirect("/organize/\(event.id)/codes")
+    }
+
+    // MARK: Changing and ending
+
+    private struct Editor: Sendable {
+        let row: Row
+        let isPercent: Bool
+        let currency: String
+        let zone: String
+        /// The end as the form first showed it.
+        let shownEnd: String
+    }
+
+    private func find(_ call: PageCall) async throws -> (Event, PromoCodes.Used) {
+        let event = try await lookup.event(call).record
+        var form = call.form
+        guard let text = form.optional("code", "Code", .text(1...40)) else { throw Problem.notFound() }
+        return (event, try await platform.tickets.promoCodes.code(text, of: event.id, for: call.user()))
+    }
+
+    @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
+        let (event, used) = try await find(call)
+        var form = call.form
+        var isPercent = false
+        switch used.code.discount {
+        case .percent(let percent):
+            form.suggest("\(percent)", for: "percent")
+            isPercent = true
+        case .amount(let amount): form.suggest(MoneyText.plain(Money(amount, used.currency)), for: "amount")
+        }
+        form.suggest(used.code.ticketLimit.map { "\($0)" }, for: "limit")
+        form.suggest(used.code.budget.map { MoneyText.plain(Money($0, used.currency)) }, for: "budget")
+        for name in ["endsAt", "shownEnd"] {
+            form.suggest(LocalTime.text(used.code.ends, in: event.pageTimeZone), for: name)
+        }
+        let view = Editor(
+            row: Row(used, at: platform.services.now),
+            isPercent: isPercent,
+            currency: event.currency.code,
+            zone: event.pageTimeZone ?? "UTC",
+            shownEnd: form.text("shownEnd") ?? ""
+        )
+        return .page("promo-code-editor", view, title: "Code \(used.code.code): \(event.details.name)", form: form)
+    }
+
+    /// Keeps the terms that only the API can set.
+    private func read(_ form: inout Form, _ known: PromoCode, _ event: Event) -> PromoCode {
+        let discount: PromoCode.Discount
+        switch known.discount {
+        case .percent: discount = .percent(form.requiredNumber("percent", "Per cent off", 1...100))
+        case .amount(let amount):
+            if form.text("amount") == nil { form.refuse("amount", "Amount off", "Please fill this in.") }
+            discount = .amount(form.amount("amount", "Amount off", in: event.currency) ?? amount)
+        }
+        // A form that was opened before a colleague ended the code must not revive it.
+        let isEndEdited = form.text("endsAt") != form.text("shownEnd")
+        let ends = isEndEdited ? form.time("endsAt", "Valid until", in: event.pageTimeZone ?? "UTC") : known.ends
+        if let starts = known.starts, let ends, ends < starts {
+            form.refuse("endsAt", "Valid until", "The code would end before it begins.")
+        }
+        return PromoCode(
+            known.code,
+            for: event.id,
+            discount: discount,
+            budget: form.amount("budget", "Maximum total discount", in: event.currency),
+            ticketLimit: form.number("limit", "Ticket limit", 1...TicketTypeDetails.greatestQuantity),
+            types: known.types,
+            starts: known.starts,
+            ends: ends
+        )
+    }
+
+    @Sendable private func change(_ call: PageCall) async throws -> PageReply {
+        let (event, used) = try await find(call)
+        let terms = try call.read { read(&$0, used.code, event) }
+        let choice = ["code", "percent", "amount", "limit", "budget", "endsAt"].map {
+            JSONInput.string(call.form.text($0) ?? "")
+        }
+        let key = try call.key(for: .replacePromoCode.with(event.id), choosing: .array(choice))
+        _ = try await call.runIdempotent {
+            try await platform.tickets.promoCodes
+                .replace(terms, by: call.user(), once: key, answer: PromoCodeRoutes.changed)
+        }
+        return .redirect("/organize/\(event.id)/codes")
+    }
+
+    private func end(_ call: PageCall) async throws -> PageReply {
+        let (event, used) = try await find(call)
+        let key = try call.key(for: .endPromoCode.with(event.id), choosing: .string(used.code.code))
+        _ = try await call.runIdempotent {
+            try await platform.tickets.promoCodes
+                .end(used.code.code, of: event.id, by: call.user(), once: key, answer: PromoCodeRoutes.changed)
+        }
+        return .redirect("/organize/\(event.id)/codes")
+    }
+}

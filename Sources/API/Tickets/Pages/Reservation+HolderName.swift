@@ -1,0 +1,10 @@
+package import APIPlatform
+
+extension Reservation {
+    /// Returns the holder's name as shown to organizers.
+    ///
+    /// - Parameter names: The names of users who have bought or donated.
+    package func holderName(in names: [UserID: String]) -> String {
+        statedName ?? names[holder] ?? (isComplimentary ? "Invited guest \(holder.hint)" : "Someone")
+    }
+}

@@ -1,0 +1,208 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIKit
+internal import APIPlatform
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+
+/// Reservations of an event, and refunds of tickets by its organizers.
+struct SalePages: OrganizerPageGroup {
+    private static let pageSize = 40
+
+    let lookup: OrganizerLookup
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/organize/{event}/sales", for: .users, show: showAll),
+            PageRoute("/organize/{event}/sales/{reservation}", for: .users, show: showOne, send: refund),
+        ]
+    }
+
+    private struct Row: Sendable {
+        let id: String
+        let who: String
+        let what: String
+        let total: String
+        let state: String
+        let tone: String
+    }
+
+    private struct All: Sendable {
+        let sales: [Row]
+        let more: String?
+    }
+
+    @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
+        let event = try await lookup.event(call).record
+        let page = try await platform.tickets.reservations.list(
+            of: event.id,
+            for: call.user(),
+            call.page(limit: Self.pageSize)
+        )
+        let names = try await lookup.names(page.items.map(\.reservation.namedHolder))
+        let clock = EventTimeFormatter(event, platform.services.now)
+        let snapshot = try await platform.services.database.snapshot()
+        let returns = try await snapshot.returns(of: page.items.map(\.reservation), at: event.id)
+        let rows = page.items.map { shown in
+            let reservation = shown.reservation
+            let (state, tone) = shown.label(returns[reservation.id]) ?? shown.status.words
+            let kept = KeptAmount(reservation.paidOffline ?? reservation.total, returns[reservation.id])
+            return Row(
+                id: reservation.id.description,
+                who: reservation.holderName(in: names),
+                what:
+                    "\(CountText.capital(CountText.of(reservation.places, "ticket"))), \(clock.text(reservation.made))"
+                    + (kept.note.map { "; " + $0 } ?? ""),
+                total: reservation.total.amount == 0 && reservation.paidOffline == nil
+                    ? "free" : MoneyText.exact(kept.money),
+                state: state,
+                tone: tone
+            )
+        }
+        let view = All(
+            sales: rows,
+            more: call.next(page)
+        )
+        return .page("event-sales", view, title: "Sales: " + event.details.name)
+    }
+
+    // MARK: Details and refunds
+
+    private struct TicketRow: Sendable {
+        let id: String
+        let type: String
+        let price: String
+        let state: String?
+        let canBeChosen: Bool
+        let isChosen: Bool
+    }
+
+    private struct One: Sendable {
+        let event: String
+        let who: String
+        let state: String
+        let tone: String
+        let when: String
+        let total: String
+        let refunded: String?
+        let chargedBack: String?
+        let tickets: [TicketRow]
+        let canRefund: Bool
+        let hasMoney: Bool
+        let sign: String
+        let id: String
+        let isPaidOffline: Bool
+        /// Whether staff have added it, and the guest has yet to pay.
+        let awaitsPayment: Bool
+    }
+
+    @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
+        let event = try await lookup.event(call).record
+        let shown = try await sale(call, of: event.id)
+        let reservation = shown.reservation
+        let catalog = try await EventCatalog([event.id], platform)
+        let tickets = shown.refundUnits.map { unit in
+            let ticket = unit.first(where: \.isLive) ?? unit[0]
+            let price = reservation.paidOffline ?? Money(unit.reduce(0) { $0 + $1.price.amount }, event.currency)
+            return TicketRow(
+                id: unit[0].id.description,
+                type: catalog.name(ticket.type) + (unit.count > 1 ? " (\(unit.count) tickets)" : ""),
+                price: price.amount == 0 ? "free" : MoneyText.exact(price),
+                state: ticket.status == .valid ? nil : CountText.capital(ticket.status.name),
+                canBeChosen: ticket.status == .valid || ticket.status == .used,
+                isChosen: call.form.isTicked("ticket\(unit[0].id)")
+            )
+        }
+        let snapshot = try await platform.services.database.snapshot()
+        let returned = try await snapshot.returns(of: [reservation], at: event.id)[reservation.id] ?? .nothing
+        let (state, tone) = shown.label(returned) ?? shown.status.words
+        let view = One(
+            event: event.id.description,
+            who: reservation.holderName(in: try await lookup.names([reservation.namedHolder])),
+            state: state,
+            tone: tone,
+            when: EventTimeFormatter(event, platform.services.now).text(reservation.made),
+            total: MoneyText.exact(reservation.paidOffline ?? reservation.total),
+            refunded: returned.refunded > 0 ? MoneyText.exact(reservation.refunded) : nil,
+            chargedBack: returned.chargedBack > 0 ? MoneyText.exact(Money(returned.chargedBack, event.currency)) : nil,
+            tickets: tickets,
+            canRefund: shown.status == .paid && returned.chargedBack == 0,
+            hasMoney: reservation.total.amount > reservation.refunded.amount,
+            sign: MoneyText.sign(event.currency),
+            id: reservation.id.description,
+            isPaidOffline: reservation.paidOffline != nil,
+            awaitsPayment: reservation.staffOrder != nil && (shown.status == .held || shown.status == .processing)
+        )
+        return .page("event-sale", view, title: "A reservation")
+    }
+
+    private func sale(_ call: PageCall, of event: EventID) async throws -> VisibleReservation {
+        let shown = try await platform.tickets.reservations.reservation(call.id("reservation"), for: call.user())
+        guard shown.reservation.event == event else { throw Problem.notFound() }
+        return shown
+    }
+
+    @Sendable private func refund(_ call: PageCall) async throws -> PageReply {
+        let event = try await lookup.event(call).record
+        let shown = try await sale(call, of: event.id)
+        let chosen = shown.refundUnits.filter { call.form.isTicked("ticket\($0[0].id)") }
+            // A repeated submission must name the same tickets, although they have ended by then.
+            .flatMap { unit in unit.contains(where: \.isLive) ? unit.filter(\.isLive) : unit }.map(\.id)
+        let (amount, reason) = try call.read { form in
+            (
+                form.amount("amount", "Money only", in: event.currency),
+                form.optional("reason", "Reason", .text(1...500, lines: true))
+            )
+        }
+        guard chosen.isEmpty != (amount == nil) else {
+            throw FormRejection(form: call.form.withNotice("Please choose tickets, or type an amount, not both"))
+        }
+        let draft = RefundDraft(tickets: amount == nil ? chosen : nil, amount: amount, reason: reason)
+        let body = JSONInput.array(
+            chosen.map { .string($0.description) }
+                + [amount.map { .integer($0) } ?? .null, reason.map { .string($0) } ?? .null]
+        )
+        let id = shown.reservation.id
+        let key = try call.key(for: .refundReservation.with(id), choosing: body)
+        do {
+            _ = try await call.runIdempotent { try await platform.refund(id, draft, once: key) }
+        } catch let error as DomainError where error.matches(.insufficientFunds) {
+            let words = "The event no longer has this money: it was paid out or refunded"
+            throw FormRejection(form: call.form.renewed().withNotice(words), status: 409)
+        } catch TransactionError.unknown {
+            return ConfirmingView(refundOf: call).reply
+        }
+        return .redirect("/organize/\(event.id)/sales/\(id)")
+    }
+}
+
+extension VisibleReservation {
+    /// The tickets that are refunded together: a single one, a table, or all that were paid offline.
+    fileprivate var refundUnits: [[Ticket]] {
+        (tickets ?? []).map(\.ticket).reduce(into: []) { units, ticket in
+            if let last = units.last?.last,
+                reservation.paidOffline != nil || ticket.group != nil && ticket.group == last.group
+            {
+                units[units.count - 1].append(ticket)
+            } else {
+                units.append([ticket])
+            }
+        }
+    }
+}
+
+extension Reservation.Status {
+    /// The status label for organizers, and its CSS class.
+    fileprivate var words: (state: String, tone: String) {
+        switch self {
+        case .held: ("Awaiting payment", "wait")
+        case .processing: ("Payment is being confirmed", "wait")
+        case .paid: ("Paid", "good")
+        case .expired: ("Not paid in time", "")
+        case .released: ("Released before payment", "")
+        case .cancelled: ("Cancelled", "")
+        case .refunded: ("Refunded", "")
+        }
+    }
+}

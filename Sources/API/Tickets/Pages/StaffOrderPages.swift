@@ -1,0 +1,138 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import KVStore
+
+/// Adds a guest or a table, and records the offline payment of one that was sent a link.
+struct StaffOrderPages: OrganizerPageGroup {
+    let lookup: OrganizerLookup
+
+    var routes: [PageRoute] {
+        [
+            PageRoute("/organize/{event}/guests/new", for: .users, show: showNew, send: add),
+            PageRoute(
+                "/organize/{event}/sales/{reservation}/payment",
+                for: .users,
+                show: showPayment,
+                send: recordPayment
+            ),
+        ]
+    }
+
+    private struct NewView: Sendable {
+        let types: [SelectOption]
+        let currency: String
+        let offersLinks: Bool
+        let added: String?
+    }
+
+    @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
+        let event = try await lookup.event(call).record
+        var form = call.form
+        form.suggest("1", for: "quantity")
+        form.suggest("free", for: "payment")
+        form.suggest(event.today(platform).description, for: "date")
+        let types = try await platform.tickets.types.all(of: event.id).map(\.record).map { type in
+            let text = "\(type.details.name), \(MoneyText.price(type.price))"
+            return SelectOption(
+                value: "\(type.id)",
+                text: text,
+                isChosen: "\(type.id)" == call.form.text("ticketTypeId")
+            )
+        }
+        let view = NewView(
+            types: types,
+            currency: event.currency.code,
+            offersLinks: platform.staffOrders.offersLinks,
+            added: call.request.isRead ? call.query["added"].flatMap { ReservationID($0) }?.description : nil
+        )
+        return .page("staff-order", view, title: "Add a guest: " + event.details.name, form: form)
+    }
+
+    @Sendable private func add(_ call: PageCall) async throws -> PageReply {
+        let event = try await lookup.event(call).record
+        let draft = try call.read { Self.draft(&$0, event) }
+        let key = try call.formKey(for: .addStaffOrder.with(event.id))
+        return try await call.confirming("We are adding the guest") {
+            let response = try await call.runIdempotent {
+                try await platform.staffOrders.add(draft, to: event.id, once: key, answer: StaffOrderRoutes.created)
+            }
+            return .redirect("/organize/\(event.id)/guests/new?added=\(try response.made(ReservationID.self))")
+        }
+    }
+
+    private static func draft(_ form: inout Form, _ event: Event) -> StaffOrders.Draft {
+        let name = form.required("name", "Name", .text(1...TicketAttendee.nameLimit))
+        let email = form.optional("email", "Email", .email)
+        let item = ReservationDraft.Item(
+            type: form.required("ticketTypeId", "Ticket type", .id(TicketTypeID.self)),
+            quantity: form.number("quantity", "Quantity", 1...ReservationDraft.placesLimit) ?? 1
+        )
+        let method = form.required("payment", "Payment", .choice(StaffOrderRoutes.Method.self))
+        if let offline = method.offline {
+            return .init(item, name: name, email: email, .offline(entry(&form, offline, event)))
+        }
+        guard method == .link else { return .init(item, name: name, email: email, .free) }
+        let payBy = form.time("payBy", "Hold the tickets until", in: event.pageTimeZone ?? "UTC")
+        return .init(item, name: name, email: email, .link(payBy: payBy))
+    }
+
+    private static func entry(_ form: inout Form, _ method: OfflineSale.Method, _ event: Event) -> OfflineSale.Entry {
+        OfflineSale.Entry(
+            amount: form.amount("amount", "Amount", in: event.currency),
+            method: method,
+            date: form.required("date", "Received on", .date),
+            reference: form.optional("reference", "Reference", .text(OfflineSale.Entry.referenceCharacters))
+        )
+    }
+
+    // MARK: A later payment
+
+    private struct PaymentView: Sendable {
+        let who: String
+        let total: String
+        let currency: String
+        let back: String
+    }
+
+    private func order(_ call: PageCall) async throws -> (Event, Reservation) {
+        let event = try await lookup.event(call).record
+        let order = try await platform.tickets.reservations.reservation(call.id("reservation"), for: call.user())
+            .reservation
+        guard order.event == event.id, order.staffOrder != nil else { throw Problem.notFound() }
+        return (event, order)
+    }
+
+    @Sendable private func showPayment(_ call: PageCall) async throws -> PageReply {
+        let (event, order) = try await order(call)
+        var form = call.form
+        form.suggest(event.today(platform).description, for: "date")
+        let view = PaymentView(
+            who: order.holderName(in: [:]),
+            total: MoneyText.short(order.total),
+            currency: event.currency.code,
+            back: "/organize/\(event.id)/sales/\(order.id)"
+        )
+        return .page("staff-order-payment", view, title: "Record a payment", form: form)
+    }
+
+    @Sendable private func recordPayment(_ call: PageCall) async throws -> PageReply {
+        let (event, order) = try await order(call)
+        let entry = try call.read { form in
+            let method = form.required("method", "Payment method", .choice(OfflineSale.Method.self))
+            return Self.entry(&form, method, event)
+        }
+        let key = try call.formKey(for: .payStaffOrderOffline.with(order.id))
+        return try await call.confirming("We are recording the payment") {
+            _ = try await call.runIdempotent {
+                try await platform.staffOrders.recordPayment(
+                    entry,
+                    of: order.id,
+                    once: key,
+                    answer: ReservationSchemas.answer
+                )
+            }
+            return .redirect("/organize/\(event.id)/sales/\(order.id)")
+        }
+    }
+}

@@ -1,0 +1,66 @@
+internal import APIKit
+package import APIPlatform
+internal import HTTPTypes
+
+/// Gifts that are added to a purchase of tickets.
+struct AddedGiftRoutes: RouteGroup {
+    static let title = "Gifts with tickets"
+    static let about = """
+        A buyer can add a donation to the event while their places are held. Once the places are paid, it is made as a \
+        separate payment from the same wallet or card, and the reservation's `giftDonationId` names it. If it cannot be \
+        made, the buyer is notified and keeps the tickets. With `samePayment`, one payment is for both, as on the pages: \
+        both are made or neither, and fees and chargebacks are divided between them.
+        """
+    static let problems: [ProblemKind] = []
+
+    private let gifts: AddedGifts
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        gifts = platform.addedGifts
+    }
+
+    var routes: [Route] {
+        let path = "/v1/reservations/{reservation}/gift"
+        let problems = [ProblemKind.alreadyPaid, ProblemKind.paymentInProgress, ReservationRoutes.holdExpired]
+        return [
+            Route(
+                .put(path),
+                "Adds a gift to held places, or changes its amount. For the holder.",
+                for: .users(foreign: 404),
+                guests: .object(.reservation),
+                body: Self.gift,
+                reply: .nothing,
+                problems: problems + [.eventClosed]
+            ) { call in
+                try await gifts.set(
+                    call.body.amount,
+                    inSamePayment: call.body.inSamePayment,
+                    for: call.id("reservation"),
+                    by: call.user()
+                )
+            },
+            Route(
+                .delete(path),
+                "Removes the gift from held places. For the holder.",
+                for: .users(foreign: 404),
+                guests: .object(.reservation),
+                reply: .nothing,
+                problems: problems
+            ) { call in
+                try await gifts.set(nil, inSamePayment: false, for: call.id("reservation"), by: call.user())
+            },
+        ]
+    }
+
+    @Sendable private static func gift(_ body: inout Body) -> (amount: Int64, inSamePayment: Bool) {
+        let amount = body.required("amount", .amount, "The gift, in the event's currency.")
+        return (
+            amount, body.optional("samePayment", .flag, "Whether it is charged together with the places.") ?? false
+        )
+    }
+}
+
+extension Platform {
+    package var addedGifts: AddedGifts { registry[AddedGifts.self] }
+}

@@ -1,0 +1,192 @@
+internal import APIGiving
+package import APIKit
+package import APIPlatform
+internal import HTTPTypes
+
+/// Holding and buying places.
+package struct ReservationRoutes: RouteGroup {
+    package static let title = "Reservations"
+    package static let about = """
+        A reservation holds all of the requested places, or none, for a few minutes. Paying in time issues the \
+        tickets; otherwise the places are released. A reservation of free places needs no payment and gets its \
+        tickets immediately. Organizers can give places away in a `complimentary` reservation.
+        """
+    package static let problems = [
+        soldOut, notOnSale, limitReached, ProblemKind.promoExhausted, ProblemKind.alreadyPaid,
+        ProblemKind.paymentInProgress, holdExpired, notRefundable,
+        tooManyUnconfirmed,
+    ]
+
+    package static let soldOut = ProblemKind("sold-out", 409, "Not enough places are left.")
+    static let notOnSale = ProblemKind("not-on-sale", 409, "The tickets are not on sale.")
+    package static let limitReached = ProblemKind(
+        "limit-reached",
+        409,
+        "The limit of places per user would be exceeded."
+    )
+    package static let tooManyUnconfirmed = ProblemKind(
+        "too-many-unconfirmed",
+        409,
+        "Guests in this network hold too many unconfirmed free places."
+    )
+    private static let notRefundable = ProblemKind("not-refundable", 409, "The purchase is not refundable.")
+    package static let holdExpired = ProblemKind("hold-expired", 410, "The places are not held any more.")
+
+    private let reservations: Reservations
+    private let promoCodeLimit: PromoCodeLimit
+
+    package init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        reservations = platform.tickets.reservations
+        promoCodeLimit = PromoCodeLimit(services, platform)
+    }
+
+    package var routes: [Route] { [reserve, pay, refund] + ofOne + lists }
+
+    private var reserve: Route {
+        Route(
+            .createReservation,
+            "Holds places of an event.",
+            for: .users,
+            guests: .creating,
+            key: .required,
+            body: ReservationSchemas.wanted,
+            reply: .recorded(ReservationSchemas.reservation),
+            problems: [
+                Self.soldOut, Self.notOnSale, Self.limitReached, ProblemKind.promoExhausted, Self.tooManyUnconfirmed,
+                .eventClosed,
+            ]
+        ) { call in
+            let answer = { @Sendable (result: VisibleReservation) in
+                let location = "/v1/reservations/\(result.reservation.id)"
+                return ReservationSchemas.reservation.recorded(result, location: location)
+            }
+            let (draft, key) = (call.body.draft, call.requiredKey)
+            if call.body.isComplimentary {
+                return try await reservations.giveAway(draft, to: call.body.receiver, once: key, answer: answer)
+            }
+            try await promoCodeLimit.check(draft, by: call.context)
+            return try await reservations.reserve(draft, as: call.context.guestMark, once: key, answer: answer)
+        }
+    }
+
+    private var pay: Route {
+        Route(
+            .payReservation,
+            "Pays for places that the caller holds.",
+            details: """
+                If the card is declined or the wallet has insufficient funds, the places stay held: retry with a new \
+                key. Returns 202 while a card payment is pending. The hold is then extended, and the reservation \
+                becomes paid, or returns to held, without another request.
+                """,
+            for: .users(foreign: 404),
+            guests: .object(.reservation),
+            key: .required,
+            body: ReservationSchemas.payment,
+            reply: .recorded(ReservationSchemas.reservation, statuses: [200, 202]),
+            problems: [
+                .paymentDeclined, .insufficientFunds, .balanceLimit, .tooManyUnsettled, .eventClosed,
+                ProblemKind.alreadyPaid,
+                ProblemKind.paymentInProgress, Self.holdExpired, TicketGuestRoutes.attendeesMissing,
+                Self.limitReached, ProblemKind.addressNotConfirmed,
+            ] + ProblemKind.cardProblems
+        ) { call in
+            let (id, key): (ReservationID, RequestKey) = (try call.id("reservation"), call.requiredKey)
+            guard case .card(let source) = call.body else {
+                let hasSource = call.body != nil
+                return try await reservations.pay(
+                    id,
+                    fromWallet: hasSource,
+                    as: call.context.guestMark,
+                    once: key,
+                    answer: ReservationSchemas.answer
+                )
+            }
+            return try await reservations.pay(
+                id,
+                by: source,
+                as: call.context.guestMark,
+                once: key,
+                answer: ReservationSchemas.answer
+            )
+        }
+    }
+
+    private var refund: Route {
+        Route(
+            .refundReservation,
+            "Refunds tickets or an amount. Refunded tickets become invalid.",
+            details: """
+                Buyers can refund tickets that were neither used nor transferred, until the ticket type's \
+                `refundableUntil`. Organizers of the event can refund any ticket, or an `amount` that leaves the \
+                tickets valid. Free tickets are returned the same way. The money returns to its source. A card refund \
+                is `processing` until the payment gateway decides.
+                """,
+            for: .users(foreign: 404),
+            guests: .confirmedObject(.reservation),
+            key: .required,
+            body: ReservationSchemas.refundDraft,
+            reply: .recorded(ReservationSchemas.refund, statuses: [201, 202]),
+            problems: [.notPaid, Self.notRefundable, .refundTooLarge, RefundRoutes.disputed, .insufficientFunds]
+        ) { call in
+            try await reservations.refund(
+                call.id("reservation"),
+                call.body,
+                once: call.requiredKey,
+                answer: ReservationSchemas.answer
+            )
+        }
+    }
+
+    private var ofOne: [Route] {
+        [
+            Route(
+                .get("/v1/reservations/{reservation}"),
+                "Returns a reservation. For its holder and organizers of the event.",
+                for: .users(foreign: 404),
+                guests: .object(.reservation),
+                reply: .value(ReservationSchemas.reservation)
+            ) { call in
+                try await reservations.reservation(call.id("reservation"), for: call.user())
+            },
+            Route(
+                .delete("/v1/reservations/{reservation}"),
+                "Releases held places. Idempotent. For the holder and for organizers of the event.",
+                for: .users(foreign: 404),
+                guests: .object(.reservation),
+                reply: .nothing,
+                problems: [ProblemKind.alreadyPaid, ProblemKind.paymentInProgress]
+            ) { call in
+                try await reservations.release(call.id("reservation"), by: call.user())
+            },
+        ]
+    }
+
+    private var lists: [Route] {
+        [
+            Route(
+                .get("/v1/users/me/reservations"),
+                "Lists the caller's reservations, newest first.",
+                for: .users,
+                guests: .address,
+                reply: .page(ReservationSchemas.reservation)
+            ) { call in
+                try await reservations.list(of: call.user(), call.page)
+            },
+            Route(
+                .get("/v1/events/{event}/reservations"),
+                "Lists the reservations of an event, newest first. For its organizers.",
+                for: .users(foreign: 404),
+                reply: .page(ReservationSchemas.reservation)
+            ) { call in
+                try await reservations.list(of: call.id("event"), for: call.user(), call.page)
+            },
+        ]
+    }
+}
+
+extension Endpoint {
+    package static let createReservation = Endpoint.post("/v1/reservations")
+    package static let payReservation = Endpoint.post("/v1/reservations/{reservation}/payment")
+    package static let refundReservation = Endpoint.post("/v1/reservations/{reservation}/refunds")
+}

@@ -1,0 +1,177 @@
+package import APIGiving
+package import APIKit
+package import APIPlatform
+
+/// Request and response schemas for reservations.
+package enum ReservationSchemas {
+    package static let reservation = ResponseSchema<VisibleReservation>(
+        "Reservation",
+        about: "Places that a user holds temporarily or has bought.",
+        [
+            .id("id") { $0.reservation.id }, .id("eventId") { $0.reservation.event },
+            .choice("status", Reservation.Status.allCases.map(\.name)) { $0.status.name },
+            .time("expiresAt", "When the hold on unpaid places expires.") { $0.reservation.expires },
+            .member("items", .list(of: item)) { response in
+                response.reservation.items.map { Item(item: $0, currency: response.reservation.currency) }
+            },
+            .member("total", .money, "The price of all places.") { $0.reservation.total },
+            .money("refunded", .orAbsent, "The refunded part of the total.") {
+                $0.reservation.refunds.isEmpty ? nil : $0.reservation.refunded
+            },
+            .integer("gift", .orAbsent, "The donation that the buyer adds to the total.") { $0.reservation.addedGift },
+            .id("giftDonationId", .orAbsent, "That donation, once it has begun.") { $0.reservation.addedDonation },
+            .id("userId", "The holder.") { $0.reservation.holder }, .time("createdAt") { $0.reservation.made },
+            .member("complimentary", .flag, .orAbsent, "Present if an organizer gave the places away.") {
+                $0.reservation.isComplimentary ? true : nil
+            },
+            .money("paidOffline", .orAbsent, "What staff have received themselves. It is not part of the total.") {
+                $0.reservation.paidOffline
+            },
+            .member("payment", PaymentSchemas.payment, .orAbsent, "The last payment by card; not in lists.") {
+                $0.payment
+            },
+            .member("nextAction", PaymentSchemas.nextAction, .orAbsent, "That of `payment`.") {
+                $0.payment?.nextAction
+            },
+            .member("tickets", .list(of: TicketSchemas.ticket), .orAbsent, "None before it is paid; not in lists.") {
+                $0.tickets
+            },
+        ]
+    )
+
+    private struct Item {
+        let item: Reservation.Item
+        let currency: Currency
+    }
+
+    private static let item = ResponseSchema<Item>(
+        "ReservationItem",
+        [
+            .id("ticketTypeId") { $0.item.type }, .integer("quantity") { $0.item.quantity },
+            .member("price", .money, "Per place, before the discount.") { Money($0.item.price, $0.currency) },
+            .integer("discount", "The discount per place, in minor units.") { $0.item.discount },
+            .integer("admits", .orAbsent, "For tables: their places. The other members are then per table.") {
+                $0.item.admits > 1 ? $0.item.admits : nil
+            },
+        ]
+    )
+
+    // MARK: Refunds
+
+    package static let refund = ResponseSchema<TicketRefund>(
+        "ReservationRefund",
+        about: "A refund to the buyer, and the tickets that it invalidates.",
+        [
+            .id("id") { $0.part.id }, .id("reservationId") { $0.reservation },
+            .choice("status", Refund.Status.allCases.map(\.name)) { ($0.money?.status ?? .succeeded).name },
+            .choice("to", Refund.Target.allCases.map(\.name), "A failed card refund goes to the wallet.") {
+                ($0.money?.target ?? .wallet).name
+            },
+            .integer("amount") { $0.part.amount }, .currency("currency") { $0.currency },
+            .member("ticketIds", .list(of: .id)) { $0.part.tickets.map(\.rawValue) },
+            .text("reason", .orAbsent) { $0.part.reason }, .time("createdAt") { $0.part.at },
+        ]
+    )
+
+    /// Returns 201 if the refund succeeded, or 202 while the payment gateway has not decided.
+    @Sendable package static func answer(_ refund: TicketRefund) -> RecordedResponse {
+        Self.refund.recorded(
+            refund,
+            status: refund.money?.status == .processing ? 202 : 201,
+            location: refund.money.map { "/v1/refunds/\($0.id)" } ?? "/v1/reservations/\(refund.reservation)"
+        )
+    }
+
+    /// Returns 200 if the reservation is paid, or 202 while the payment gateway has not decided.
+    @Sendable package static func answer(_ paid: VisibleReservation) -> RecordedResponse {
+        if [.paid, .refunded].contains(paid.status) { return reservation.recorded(paid, status: 200) }
+        return reservation.recorded(paid, status: 202, location: "/v1/reservations/\(paid.reservation.id)")
+    }
+
+    /// The destination of a refund.
+    enum RefundDestination: String, NamedCase {
+        case source, wallet
+
+        var name: String { rawValue }
+    }
+
+    @Sendable static func refundDraft(_ body: inout Body) -> RefundDraft {
+        let tickets = body.optional(
+            "ticketIds",
+            .list(of: .id(TicketID.self), 1...Int(ReservationDraft.placesLimit)),
+            "Defaults to all remaining tickets."
+        )
+        let amount = body.alternative("amount", .amount, "Minor units. The tickets stay valid. For organizers.")
+        body.check(tickets == nil || amount == nil, at: "amount", code: "either-or", "cannot be used with ticketIds")
+        let destination = body.optional(
+            "to",
+            .choice(RefundDestination.self),
+            "Buyers can have a card payment refunded to their wallet. Defaults to `source`."
+        )
+        let reason = body.optional("reason", .text(1...500, lines: true))
+        return RefundDraft(tickets: tickets, amount: amount, reason: reason, isForWallet: destination == .wallet)
+    }
+
+    // MARK: Bodies
+
+    private static let holdSeconds: ClosedRange<Int64> = 1...86_400
+    private static let quantities = 1...ReservationDraft.placesLimit
+
+    /// A request to reserve or give away places.
+    struct Wanted: Sendable {
+        let draft: ReservationDraft
+        let isComplimentary: Bool
+        let receiver: UserID?
+    }
+
+    @Sendable static func wanted(_ body: inout Body) -> Wanted {
+        let draft = draft(&body)
+        let isComplimentary = body.alternative(
+            "complimentary",
+            .flag,
+            "Gives the places away. For organizers. Ignores sale times and `maxPerUser`; uses blocked places first."
+        )
+        let receiver = body.alternative(
+            "userId",
+            .id(UserID.self),
+            "The recipient of complimentary places. Defaults to the caller."
+        )
+        let isGiven = isComplimentary ?? false
+        body.check(receiver == nil || isGiven, at: "userId", code: "either-or", "requires complimentary")
+        body.check(
+            draft.promoCode == nil || !isGiven,
+            at: "promoCode",
+            code: "either-or",
+            "cannot be used with complimentary"
+        )
+        return Wanted(draft: draft, isComplimentary: isGiven, receiver: receiver)
+    }
+
+    private static func draft(_ body: inout Body) -> ReservationDraft {
+        ReservationDraft(
+            event: body.required("eventId", .id()),
+            items: body.required(
+                "items",
+                .list(of: .object(item), 1...ReservationDraft.itemsLimit, unit: "ticket types"),
+                "At most \(ReservationDraft.placesLimit) places together."
+            ),
+            promoCode: body.optional("promoCode", .text(1...40), "Case-insensitive.")?.composed,
+            holdSeconds: body.optional(
+                "holdSeconds",
+                .integer(holdSeconds),
+                "How long to hold the places. Defaults to the maximum."
+            )
+        )
+    }
+
+    @Sendable private static func item(_ body: inout Body) -> ReservationDraft.Item {
+        ReservationDraft.Item(
+            type: body.required("ticketTypeId", .id()),
+            quantity: body.required("quantity", .integer(quantities))
+        )
+    }
+
+    @Sendable package static func payment(_ body: inout Body) -> GiftSource? {
+        body.optional("source", .giftSource, "The caller's wallet, a card token or a checkout. Free places need none.")
+    }
+}

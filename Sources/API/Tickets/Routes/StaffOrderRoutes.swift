@@ -1,0 +1,187 @@
+package import APIKit
+package import APIPlatform
+
+package struct StaffOrderRoutes: RouteGroup {
+    package static let title = "Staff orders"
+    package static let about = """
+        Organizers add a guest or a table: free, paid offline, or held until the guest pays through a mailed link. \
+        Offline money is in the organization's books and not in the ledger. It is never paid out, refunded to a card or \
+        certified as a gift.
+        """
+    package static let problems: [ProblemKind] = []
+
+    package enum Method: String, NamedCase {
+        case free, cheque, transfer, cash, link
+
+        package var name: String { rawValue }
+
+        package var offline: OfflineSale.Method? { OfflineSale.Method.allCases.first { $0.name == name } }
+    }
+
+    private let orders: StaffOrders
+
+    package init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        orders = platform.staffOrders
+    }
+
+    package var routes: [Route] { ofOrders + ofSales }
+
+    private var ofOrders: [Route] {
+        [
+            Route(
+                .addStaffOrder,
+                "Adds a guest or a table. For organizers of the event.",
+                details: "It uses blocked places first, and ignores sale times and `maxPerUser`.",
+                for: .users(foreign: 404),
+                key: .required,
+                body: Self.draft,
+                reply: .recorded(ReservationSchemas.reservation),
+                problems: [ReservationRoutes.soldOut, .eventClosed, .upgradeNotFinished]
+            ) { call in
+                try await orders.add(call.body, to: call.id("event"), once: call.requiredKey, answer: Self.created)
+            },
+            Route(
+                .payStaffOrderOffline,
+                "Issues the tickets of a held staff order that was paid offline. For organizers of the event.",
+                for: .users(foreign: 404),
+                key: .required,
+                body: Self.entry,
+                reply: .recorded(ReservationSchemas.reservation, statuses: [200]),
+                problems: [
+                    ProblemKind.alreadyPaid, ProblemKind.paymentInProgress, ReservationRoutes.holdExpired,
+                    .eventClosed,
+                ]
+            ) { call in
+                try await orders.recordPayment(
+                    call.body,
+                    of: call.id("reservation"),
+                    once: call.requiredKey,
+                    answer: ReservationSchemas.answer
+                )
+            },
+        ]
+    }
+
+    private var ofSales: [Route] {
+        [
+            Route(
+                .get("/v1/events/{event}/offline-sales"),
+                "Lists the money that staff have received for tickets, newest first. For organizers of the event.",
+                for: .users(foreign: 404),
+                reply: .page(Self.sale)
+            ) { call in
+                try await orders.offlineSales(of: call.id("event"), for: call.user(), call.page)
+            },
+            Route(
+                .post("/v1/events/{event}/offline-sales/{reservation}/return"),
+                "Records that staff have given the money back. Idempotent. For organizers of the event.",
+                details: "The tickets are cancelled separately, by a refund of the reservation.",
+                for: .users(foreign: 404),
+                body: Self.day,
+                reply: .nothing,
+                problems: [.illegalTransition]
+            ) { call in
+                try await orders.end(
+                    call.id("reservation"),
+                    of: call.id("event"),
+                    as: .returned(on: call.body),
+                    by: call.user()
+                )
+            },
+            Route(
+                .post("/v1/events/{event}/offline-sales/{reservation}/void"),
+                "Records that the money never arrived, as when a cheque bounces. Idempotent. For organizers of the event.",
+                for: .users(foreign: 404),
+                reply: .nothing,
+                problems: [.illegalTransition]
+            ) { call in
+                try await orders.end(call.id("reservation"), of: call.id("event"), as: .void, by: call.user())
+            },
+        ]
+    }
+
+    // MARK: Schemas
+
+    @Sendable package static func created(_ order: VisibleReservation) -> RecordedResponse {
+        ReservationSchemas.reservation.recorded(order, location: "/v1/reservations/\(order.reservation.id)")
+    }
+
+    private static let amount = IntegerRule(range: OfflineSale.Entry.amounts, unit: "minor units")
+    private static let reference = TextRule.text(OfflineSale.Entry.referenceCharacters)
+
+    @Sendable private static func draft(_ body: inout Body) -> StaffOrders.Draft {
+        let type = body.required("ticketTypeId", .id(TicketTypeID.self))
+        let quantities = 1...ReservationDraft.placesLimit
+        let quantity = body.alternative("quantity", .integer(quantities), "Defaults to 1.")
+        let item = ReservationDraft.Item(type: type, quantity: quantity ?? 1)
+        let name = body.required("name", .text(1...TicketAttendee.nameLimit), "The guest, or the host of a table.")
+        let email = body.optional("email", EmailRule.email, "Gets the tickets. Without it, the caller keeps them.")
+        let method = body.required("payment", .choice(Method.self))
+        let amount = body.alternative("amount", amount, "What was paid offline. Defaults to the price.")
+        let date = body.alternative("date", .date, "When it was paid offline.")
+        let reference = body.alternative("reference", reference, "Such as the cheque's number.")
+        let payBy = body.alternative(
+            "payBy",
+            .time,
+            "For a link. Defaults to two weeks, or the event's start if sooner."
+        )
+        let hasDetails = amount != nil || date != nil || reference != nil
+        body.check(
+            method.offline != nil || !hasDetails,
+            at: "payment",
+            code: "either-or",
+            "must be offline with these details"
+        )
+        body.check(
+            method.offline == nil || date != nil,
+            at: "date",
+            code: "missing",
+            "is required for an offline payment"
+        )
+        body.check(method == .link || payBy == nil, at: "payBy", code: "either-or", "requires a link")
+        var settlement: StaffOrders.Draft.Settlement = method == .link ? .link(payBy: payBy) : .free
+        if let offline = method.offline, let date {
+            settlement = .offline(.init(amount: amount, method: offline, date: date, reference: reference))
+        }
+        return StaffOrders.Draft(item, name: name, email: email, settlement)
+    }
+
+    @Sendable private static func entry(_ body: inout Body) -> OfflineSale.Entry {
+        OfflineSale.Entry(
+            amount: body.optional("amount", amount, "Defaults to the price."),
+            method: body.required("method", .choice(OfflineSale.Method.self)),
+            date: body.required("date", .date),
+            reference: body.optional("reference", reference, "Such as the cheque's number.")
+        )
+    }
+
+    @Sendable private static func day(_ body: inout Body) -> CalendarDate {
+        body.required("date", .date, "The day on which it was returned.")
+    }
+
+    private static let sale = ResponseSchema<ListedOfflineSale>(
+        "OfflineSale",
+        [
+            .id("reservationId") { $0.sale.id }, .text("name", .orAbsent) { $0.name },
+            .integer("amount") { $0.sale.money.amount }, .currency("currency") { $0.sale.money.currency },
+            .choice("method", OfflineSale.Method.allCases.map(\.name)) { $0.sale.method.name },
+            .member("date", .date) { $0.sale.date }, .text("reference", .orAbsent) { $0.sale.reference },
+            .date("returnedOn", .orAbsent) { $0.sale.returnedOn }, .flag("void") { $0.sale.isVoid },
+            .flag("dueBack", "Whether staff must return it, because the event or its tickets were cancelled.") {
+                $0.isDueBack
+            },
+        ]
+    )
+}
+
+extension OfflineSale.Method: NamedCase {}
+
+extension Endpoint {
+    package static let addStaffOrder = Endpoint.post("/v1/events/{event}/staff-orders")
+    package static let payStaffOrderOffline = Endpoint.post("/v1/reservations/{reservation}/offline-payment")
+}
+
+extension Platform {
+    package var staffOrders: StaffOrders { registry[StaffOrders.self] }
+}

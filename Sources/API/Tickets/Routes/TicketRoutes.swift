@@ -1,0 +1,165 @@
+package import APIKit
+internal import APIPlatform
+internal import HTTPTypes
+
+/// Tickets and check-in.
+struct TicketRoutes: RouteGroup {
+    static let title = "Tickets"
+    static let about = """
+        A ticket admits one person once. Its code is signed with the event's key, so that a scanner can verify it \
+        offline. Staff are the members of the event's organization, or the event's owner if it has no organization.
+        """
+    static let problems = [notTransferable]
+
+    private static let notTransferable = ProblemKind("not-transferable", 409, "The ticket cannot be transferred.")
+    private static let flagged = QueryParameter("flagged", .flag, "true: only scans that need review.")
+
+    private let holders: TicketHolders
+    private let doors: Doors
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        holders = platform.tickets.holders
+        doors = platform.tickets.doors
+    }
+
+    var routes: [Route] { ofHolders + [give] + ofDoors }
+
+    private var ofHolders: [Route] {
+        [
+            Route(
+                .get("/v1/users/me/tickets"),
+                "Lists the caller's tickets, newest first.",
+                for: .users,
+                guests: .address,
+                reply: .page(TicketSchemas.ticket)
+            ) { call in
+                try await holders.list(of: call.user(), call.page)
+            },
+            Route(
+                .get("/v1/tickets/{ticket}"),
+                "Returns a ticket. For its holder and, without the code, organizers of the event.",
+                for: .users(foreign: 404),
+                guests: .object(.ticket),
+                reply: .value(TicketSchemas.ticket)
+            ) { call in
+                try await holders.ticket(call.id("ticket"), for: call.user())
+            },
+            Route(
+                .get("/v1/tickets/{ticket}/qr"),
+                "Returns a ticket's QR code. For its holder.",
+                for: .users(foreign: 404),
+                guests: .object(.ticket),
+                reply: .qrCode
+            ) { call in
+                guard let code = try await holders.ticket(call.id("ticket"), for: call.user()).code else {
+                    throw Problem.notFound()
+                }
+                return QRCode(code)
+            },
+        ]
+    }
+
+    private var give: Route {
+        Route(
+            .transferTicket,
+            "Transfers a ticket to a user or a mail address. The ticket gets a new code, and the old one becomes invalid.",
+            for: .users(foreign: 404),
+            guests: .confirmedObject(.ticket),
+            key: .required,
+            body: TicketSchemas.Receiver.read,
+            reply: .recorded(TicketSchemas.ticket, statuses: [200]),
+            problems: [Self.notTransferable, .unknownUser, .upgradeNotFinished]
+        ) { call in
+            if let address = call.body.email?.trimmed {
+                return try await holders.give(
+                    call.id("ticket"),
+                    toAddress: address,
+                    name: call.body.name,
+                    once: call.requiredKey
+                ) {
+                    TicketSchemas.ticket.recorded($0, status: 200)
+                }
+            }
+            guard let username = Username(call.body.username?.trimmed ?? "") else {
+                throw DomainError(.absent, "unknown-user", "There is no such user.")
+            }
+            return try await holders.give(call.id("ticket"), to: username, once: call.requiredKey) { ticket in
+                TicketSchemas.ticket.recorded(ticket, status: 200)
+            }
+        }
+    }
+
+    private var ofDoors: [Route] {
+        [
+            Route(
+                .post("/v1/check-ins"),
+                "Scans a ticket at a door. For staff of the event.",
+                details: """
+                    Exactly one scan of a valid ticket returns `valid`. If a response is lost, resend the scan with \
+                    the same `nonce` to get the same result.
+                    """,
+                for: .users,
+                body: TicketSchemas.scan,
+                reply: .value(TicketSchemas.result)
+            ) { call in
+                try await doors.verdict(on: call.body, by: call.user())
+            },
+            Route(
+                .get("/v1/events/{event}/door"),
+                "Lists all tickets of an event, for offline scanning. For staff of the event.",
+                details: """
+                    Check the signature of a code with `publicKey` (Ed25519), then look up the ticket. Upload each scan later, with its \
+                    `nonce` and `scannedAt`.
+                    """,
+                for: .users(foreign: 404),
+                reply: .doorList
+            ) { call in
+                try await doors.list(of: call.id("event"), for: call.user(), call.page)
+            },
+            Route(
+                .get("/v1/events/{event}/check-ins"),
+                "Lists the scans at an event's doors, newest first. For staff of the event.",
+                for: .users(foreign: 404),
+                query: [Self.flagged],
+                reply: .page(TicketSchemas.checkIn)
+            ) { call in
+                let isFlagged = try call.parameter(Self.flagged) ?? false
+                return try await doors.checkIns(
+                    at: call.id("event"),
+                    isFlagged: isFlagged,
+                    for: call.user(),
+                    call.page
+                )
+            },
+        ]
+    }
+}
+
+extension Reply where Result == Doors.DoorList {
+    /// A page of tickets, with the public key that verifies their codes.
+    static var doorList: Reply {
+        let key = Schema.string().described(
+            "Checks the signatures of the event's tickets: Ed25519, 32 bytes in base64url."
+        )
+        let schema = Schema.page(
+            of: TicketSchemas.listed.schema,
+            more: [.init(name: "publicKey", schema: key, isRequired: true)]
+        )
+        let success = ResponseDescription(status: 200, about: "A page of the tickets.", schema: schema)
+        return Reply([success], isPage: true) { list, context in
+            try Lists.response(
+                list.tickets,
+                of: context.request,
+                in: context.budget,
+                headers: Caching.never.headers,
+                more: [("publicKey", .string(Base64.encodeForAddresses(list.publicKey)))],
+                TicketSchemas.listed.write
+            )
+        }
+    }
+}
+
+extension Endpoint {
+    package static let transferTicket = Endpoint.post("/v1/tickets/{ticket}/transfer")
+}

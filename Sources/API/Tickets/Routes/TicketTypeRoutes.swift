@@ -1,0 +1,100 @@
+package import APIKit
+internal import APIPlatform
+internal import HTTPTypes
+
+/// Ticket types and their availability.
+struct TicketTypeRoutes: RouteGroup {
+    static let title = "Ticket types"
+    static let about = """
+        An event has up to \(TicketType.limit) ticket types. Types and their availability are public, and the event's \
+        organizers can update them. A ticket counts against both its type's quantity and the event's capacity.
+        """
+    static let problems = [tooMany]
+
+    private static let tooMany = ProblemKind("too-many-ticket-types", 409, "The event has too many ticket types.")
+
+    private let types: TicketTypes
+    private let events: Events
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        types = platform.tickets.types
+        events = platform.events
+    }
+
+    var routes: [Route] { ofAll + ofOne }
+
+    private var ofAll: [Route] {
+        [
+            Route(
+                .get("/v1/events/{event}/ticket-types"),
+                "Lists the ticket types of an event, oldest first.",
+                for: .optional,
+                reply: .page(TicketTypeSchemas.type.found())
+            ) { call in
+                try await events.event(call.id("event"), visibleTo: try? call.actor())
+                return try await types.list(of: call.id("event"), call.page)
+            },
+            Route(
+                .createTicketType,
+                "Creates a ticket type. For organizers of the event.",
+                for: .users(foreign: 403),
+                key: .optional,
+                body: TicketTypeSchemas.Draft.read,
+                reply: .recorded(TicketTypeSchemas.type, hasVersion: true),
+                problems: [.capacityBelowSold, .eventClosed, Self.tooMany, .upgradeNotFinished]
+            ) { call in
+                let event: EventID = try call.id("event")
+                return try await types.make(of: event, by: call.user(), once: call.key, call.body.details(for:)) {
+                    type in
+                    let location = "/v1/events/\(event)/ticket-types/\(type.id)"
+                    return TicketTypeSchemas.type.recorded(RecordResponse(type), location: location)
+                }
+            },
+            Route(
+                .get("/v1/events/{event}/availability"),
+                "Returns the number of places left at an event.",
+                for: .optional,
+                reply: .value(TicketTypeSchemas.availability)
+            ) { call in
+                try await events.event(call.id("event"), visibleTo: try? call.actor())
+                return try await types.availability(of: call.id("event"))
+            },
+        ]
+    }
+
+    private var ofOne: [Route] {
+        [
+            Route(
+                .get("/v1/events/{event}/ticket-types/{type}"),
+                "Returns a ticket type.",
+                for: .optional,
+                reply: .stored(TicketTypeSchemas.type.found(), .shared)
+            ) { call in
+                try await events.event(call.id("event"), visibleTo: try? call.actor())
+                return try await types.type(call.id("type"), of: call.id("event"))
+            },
+            Route(
+                .patch("/v1/events/{event}/ticket-types/{type}"),
+                "Updates a ticket type. Held places keep their price. For organizers of the event.",
+                for: .users(foreign: 403),
+                hasVersion: true,
+                body: TicketTypeChange.read,
+                reply: .stored(TicketTypeSchemas.type.found()),
+                problems: [.capacityBelowSold]
+            ) { call in
+                try await types.change(
+                    call.id("type"),
+                    of: call.id("event"),
+                    seen: call.version,
+                    by: call.user(),
+                    call.body.apply
+                )
+            },
+        ]
+    }
+}
+
+extension Endpoint {
+    package static let createTicketType = Endpoint.post("/v1/events/{event}/ticket-types")
+}

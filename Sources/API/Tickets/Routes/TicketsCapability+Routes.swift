@@ -1,0 +1,9 @@
+package import APIPlatform
+
+extension TicketsCapability: RouteProvider {
+    package static let routeGroups: [any RouteGroup.Type] = [
+        TicketTypeRoutes.self, PromoCodeRoutes.self, ReservationRoutes.self, WaitlistRoutes.self, TicketRoutes.self,
+        TicketGuestRoutes.self,
+        AddedGiftRoutes.self, StaffOrderRoutes.self, SeatingRoutes.self, EventCopyRoutes.self,
+    ]
+}

@@ -1,0 +1,112 @@
+package import APIKit
+package import APIPlatform
+internal import HTTPTypes
+
+/// Waitlists for sold-out ticket types.
+package struct WaitlistRoutes: RouteGroup {
+    package static let title = "Waitlist"
+    package static let about = """
+        Users can join the waitlist of a sold-out ticket type. Returned places are offered in joining order. Each \
+        offer is a reservation that must be paid before it expires. To accept free places, send a payment with the \
+        body `{}`.
+        """
+    package static let problems = [available, waiting]
+
+    package static let available = ProblemKind("available", 409, "Places are available; reserve them instead.")
+    package static let waiting = ProblemKind("already-waiting", 409, "The caller is already on this waitlist.")
+
+    private let waitlist: Waitlist
+
+    package init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        waitlist = platform.tickets.waitlist
+    }
+
+    package var routes: [Route] {
+        [
+            Route(
+                .get("/v1/events/{event}/waitlist"),
+                "Lists an event's waitlist in joining order. For its organizers.",
+                for: .users(foreign: 404),
+                reply: .page(Self.entry)
+            ) { call in
+                try await waitlist.queue(of: call.id("event"), for: call.user(), call.page)
+            },
+            Route(
+                .joinWaitlist,
+                "Joins the waitlist of a sold-out ticket type.",
+                for: .users(foreign: 200),
+                key: .optional,
+                body: JoinRequest.read,
+                reply: .recorded(Self.entry),
+                problems: [
+                    Self.available, Self.waiting, .eventClosed, ReservationRoutes.notOnSale,
+                    ReservationRoutes.limitReached,
+                ]
+            ) { call in
+                try await waitlist.join(
+                    call.id("event"),
+                    for: call.body.type,
+                    quantity: call.body.quantity,
+                    once: call.key,
+                    by: call.user()
+                ) { joined in
+                    Self.entry.recorded(joined, location: "/v1/users/me/waitlist")
+                }
+            },
+            Route(
+                .get("/v1/users/me/waitlist"),
+                "Lists the caller's current and past waitlist entries, newest first.",
+                for: .users,
+                reply: .page(Self.entry)
+            ) { call in
+                try await waitlist.list(of: call.user(), call.page)
+            },
+            Route(
+                .delete("/v1/waitlist/{entry}"),
+                "Leaves a waitlist. Offered places go to the next in line. Idempotent.",
+                details: "Fails while a payment for the offer is in progress.",
+                for: .users(foreign: 404),
+                reply: .nothing,
+                problems: [ProblemKind.paymentInProgress]
+            ) { call in
+                try await waitlist.leave(call.id("entry"), by: call.user())
+            },
+        ]
+    }
+
+    package static let entry = ResponseSchema<Waitlist.Shown>(
+        "WaitlistEntry",
+        [
+            .id("id") { $0.entry.id }, .id("eventId") { $0.entry.event }, .id("ticketTypeId") { $0.entry.type },
+            .integer("quantity") { $0.entry.quantity },
+            .choice("status", WaitlistEntry.Status.allCases.map(\.name)) { $0.status.name },
+            .id("reservationId", .orAbsent, "The reservation that holds the offered places.") {
+                $0.entry.reservation
+            },
+            .id("userId") { $0.entry.user }, .time("createdAt") { $0.entry.made },
+        ]
+    )
+
+    private struct JoinRequest: Sendable {
+        let type: TicketTypeID
+        let quantity: Int64
+
+        private static let quantities = 1...TicketTypeDetails.greatestPlacesPerUser
+
+        @Sendable static func read(_ body: inout Body) -> Self {
+            Self(
+                type: body.required("ticketTypeId", .id()),
+                quantity: body.required(
+                    "quantity",
+                    .integer(quantities),
+                    "The number of places. Partial offers are not made."
+                )
+            )
+        }
+    }
+}
+
+extension Endpoint {
+    package static let joinWaitlist = Endpoint.post("/v1/events/{event}/waitlist")
+}

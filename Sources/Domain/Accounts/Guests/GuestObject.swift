@@ -1,0 +1,24 @@
+/// A record that a guest can be given access to.
+package struct GuestObject: Hashable, Sendable {
+    package let kind: Kind
+    package let id: UInt64
+
+    /// The raw values are in links that have been mailed.
+    package enum Kind: UInt64, Hashable, Sendable, CaseIterable {
+        case donation = 1
+        case recurringGift = 2
+        case reservation = 3
+        case ticket = 4
+        case payment = 5
+        case refund = 6
+        case transaction = 7
+
+        /// The name used in the API and in the subjects of notifications.
+        package var name: String { self == .recurringGift ? "recurring-gift" : "\(self)" }
+    }
+
+    package init(_ kind: Kind, _ id: UInt64) {
+        self.kind = kind
+        self.id = id
+    }
+}

@@ -1,0 +1,70 @@
+package import DomainCore
+package import KVStore
+
+/// What a guest may do. It is not stored: the API signs it and hands it out as a token.
+package struct GuestPass: Record, Hashable {
+    package static let lifetime = Duration.seconds(86_400)
+
+    package let user: UserID
+    package let scope: Scope
+    package let mark: GuestMark
+    package let expiresAt: Instant
+    package var unknownFields = UnknownFields()
+
+    package enum Scope: Hashable, Sendable {
+        /// The holder has typed the address. They can give and reserve, and see what they have made that way.
+        case visit
+        /// The holder has opened the link to one ``GuestOrigin/root``.
+        case object(GuestObject)
+        /// The holder has used a sign-in link, or is the account that has confirmed the address.
+        case address
+    }
+
+    package init(_ user: UserID, _ scope: Scope, _ mark: GuestMark, from now: Instant) {
+        self.user = user
+        self.scope = scope
+        self.mark = mark
+        expiresAt = now.advanced(by: Self.lifetime)
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        user = try reader.id(1)
+        mark = try reader.record(2)
+        expiresAt = try reader.instant(3)
+        switch try reader.number(4) {
+        case 1: scope = .visit
+        case 2: scope = .object(GuestObject(try reader.choice(5), try reader.number(6)))
+        case 3: scope = .address
+        default: throw RecordError("a guest's pass has an unknown scope")
+        }
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.id(1, user)
+        writer.record(2, mark)
+        writer.instant(3, expiresAt)
+        switch scope {
+        case .visit: writer.number(4, 1)
+        case .object(let object):
+            writer.number(4, 2)
+            writer.choice(5, object.kind)
+            writer.number(6, object.id)
+        case .address: writer.number(4, 3)
+        }
+    }
+}
+
+extension Snapshot {
+    /// Returns false once a pass has expired or its guest user is erased or blocked.
+    package func isValid(_ pass: GuestPass) async throws(TransactionError) -> Bool {
+        guard timestamp.instant < pass.expiresAt, try await !isBlocked(pass.user) else { return false }
+        return try await userExists(pass.user)
+    }
+
+    /// Returns the passes with which an account acts as its guest users.
+    package func guestPasses(of account: UserID) async throws(TransactionError) -> [GuestPass] {
+        try await guestUsers(of: account).map {
+            GuestPass($0, .address, GuestMark(visit: 0, isConfirmed: true), from: timestamp.instant)
+        }
+    }
+}

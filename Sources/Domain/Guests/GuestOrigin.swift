@@ -1,0 +1,85 @@
+package import DomainAccounts
+package import DomainCore
+internal import DomainDonations
+internal import DomainLedger
+internal import DomainNotifications
+internal import DomainPayments
+internal import DomainRecurringGifts
+internal import DomainTickets
+package import KVStore
+
+extension GuestObject {
+    init?(_ subject: NoticeSubject) {
+        guard let kind = Kind.allCases.first(where: { $0.name == subject.type }) else { return nil }
+        self.init(kind, subject.id)
+    }
+
+    fileprivate init?(_ purpose: Payment.Purpose) {
+        switch purpose.kind {
+        case .donation: self.init(.donation, purpose.id)
+        case .reservation: self.init(.reservation, purpose.id)
+        case .topUp, .order: return nil
+        }
+    }
+}
+
+/// The gift or reservation that a guest user's record belongs to.
+///
+///     payment, refund, transaction ─▶ donation ─▶ recurring gift
+///     payment, refund, ticket ──────▶ reservation
+package struct GuestOrigin: Sendable {
+    /// What a link opens: a recurring gift, a single donation, a reservation, or a ticket that somebody else bought.
+    package let root: GuestObject
+    /// The nearest record that has a page.
+    package let shown: GuestObject
+    /// Nil if no visit made the record.
+    let mark: GuestMark?
+}
+
+extension Snapshot {
+    /// Returns whether a valid pass gives access to an object.
+    package func opens(_ pass: GuestPass, _ object: GuestObject) async throws(TransactionError) -> Bool {
+        guard let origin = try await origin(of: object, guest: pass.user) else { return false }
+        switch pass.scope {
+        case .visit: return origin.mark?.visit == pass.mark.visit
+        case .object(let root): return origin.root == root
+        case .address: return true
+        }
+    }
+
+    /// Returns nil unless the object belongs to the guest user.
+    package func origin(of object: GuestObject, guest: UserID) async throws(TransactionError) -> GuestOrigin? {
+        switch object.kind {
+        case .donation:
+            guard let donation = try await donation(DonationID(object.id), of: guest)?.record else { return nil }
+            let root = donation.recurringGift.map { GuestObject(.recurringGift, $0.rawValue) } ?? object
+            return GuestOrigin(root: root, shown: object, mark: donation.guest)
+        case .recurringGift:
+            let gift = try await recurringGift(RecurringGiftID(object.id), of: guest)?.record
+            return gift.map { GuestOrigin(root: object, shown: object, mark: $0.gift.guest) }
+        case .reservation:
+            let reservation = try await reservation(ReservationID(object.id), of: guest)
+            return reservation.map { GuestOrigin(root: object, shown: object, mark: $0.guest) }
+        case .ticket:
+            guard let ticket = try await ticket(TicketID(object.id), heldBy: guest) else { return nil }
+            let bought = try await origin(of: GuestObject(.reservation, ticket.reservation.rawValue), guest: guest)
+            return bought ?? GuestOrigin(root: object, shown: object, mark: nil)
+        case .payment, .refund, .transaction:
+            guard let parent = try await parent(of: object, guest) else { return nil }
+            return try await origin(of: parent, guest: guest)
+        }
+    }
+
+    private func parent(of object: GuestObject, _ guest: UserID) async throws(TransactionError) -> GuestObject? {
+        switch object.kind {
+        case .payment:
+            return try await payment(PaymentID(object.id), of: guest).flatMap { GuestObject($0.record.purpose) }
+        case .refund:
+            return try await refund(RefundID(object.id), of: guest).flatMap { GuestObject($0.record.purpose) }
+        default:
+            let transfer = try await transfer(TransferID(object.id))?.record
+            guard let transfer, transfer.kind == .donation, transfer.payer == guest else { return nil }
+            return GuestObject(.donation, transfer.reference)
+        }
+    }
+}
