@@ -31,6 +31,19 @@ public struct SimulationRun: Sendable {
             timelineLength: timelineLength,
             services: services?(seed)
         )
+        self.init(running: world, seed: seed)
+    }
+
+    /// Runs a ledger on partitions that split and merge all the time, with faults and abandonments aimed at the stages
+    /// of those changes.
+    package static func repartitioning(seed: UInt64, faultSeconds: Int = 10, timelineLength: Int? = nil) -> Self {
+        let world = World(seed: seed, faultSeconds: faultSeconds, timelineLength: timelineLength) {
+            $0 = WorldOptions(interruptingChanges: seed, faultSeconds: faultSeconds)
+        }
+        return Self(running: world, seed: seed)
+    }
+
+    private init(running world: World, seed: UInt64) {
         world.run()
         self.seed = seed
         violation = world.violation

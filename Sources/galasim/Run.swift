@@ -27,7 +27,8 @@ struct Run: AsyncParsableCommand {
 
     @Option(
         help: """
-            The workload: store (registers, ledgers, lists), backup (a slow backup and its restore), \
+            The workload: store (registers, ledgers, lists), repartitioning (a ledger while splits and merges are \
+            interrupted), backup (a slow backup and its restore), \
             donations (services and donors), payments (cards and a \
             payment gateway that loses responses), tickets (buyers competing for few places, and check-in), mixed \
             (card money together with meetings, support, reports and settings), dispatch (requests, offers, \
@@ -77,6 +78,9 @@ struct Run: AsyncParsableCommand {
     private func simulate(_ seed: UInt64, timelineLength: Int? = nil) -> SimulationRun {
         if workload == .backup {
             return BackupSimulation.run(seed: seed, faultSeconds: seconds, timelineLength: timelineLength)
+        }
+        if workload == .repartitioning {
+            return .repartitioning(seed: seed, faultSeconds: seconds, timelineLength: timelineLength)
         }
         return SimulationRun(
             seed: seed,
@@ -208,14 +212,14 @@ struct Run: AsyncParsableCommand {
 
 /// The workloads that can be simulated.
 enum WorkloadName: String, ExpressibleByArgument, CaseIterable {
-    case store, donations, payments, tickets, mixed, dispatch, indexes, people
+    case store, repartitioning, donations, payments, tickets, mixed, dispatch, indexes, people
     /// Two clusters, one after the other.
     case backup
 
     /// Creates a seed's services; nil for the store's own workloads.
     var services: ServiceWorkloadMaker? {
         switch self {
-        case .store, .backup: nil
+        case .store, .repartitioning, .backup: nil
         case .donations: { DonationWorkload(seed: $0) }
         case .payments: { PaymentSimulation.workload(seed: $0) }
         case .tickets: { TicketWorkload(seed: $0) }

@@ -14,6 +14,9 @@ final class SimulatedNetwork {
         /// The share of messages that are delayed much longer.
         var latePercent = 0
         var lateMilliseconds = 5...200
+        /// The share of requests to data partitions that stall while later messages pass. Consensus stays healthy, and
+        /// single transactions keep their intents for long, as if their coordinators had stopped.
+        var stalledRequestPercent = 0
     }
 
     private struct Link {
@@ -76,6 +79,11 @@ final class SimulatedNetwork {
             arrival = max(arrival, links[link].busyUntil)
             links[link].busyUntil = arrival
         }
+        if conditions.stalledRequestPercent > 0, message.isDataRequest,
+            chance.percent(conditions.stalledRequestPercent)
+        {
+            arrival = arrival + chance.milliseconds(20...600)
+        }
         arrival = max(arrival, links[link].cloggedUntil)
         scheduler.at(arrival) { [self] in
             // Cutting a link also drops the messages in flight.
@@ -110,5 +118,14 @@ final class SimulatedNetwork {
             links[link].isCut = false
             links[link].cloggedUntil = scheduler.now
         }
+    }
+}
+
+extension StoreMessage {
+    fileprivate var isDataRequest: Bool {
+        guard case .forwarded(let message) = self, case .request(let partition, _) = message.content else {
+            return false
+        }
+        return partition > World.metaPartition
     }
 }

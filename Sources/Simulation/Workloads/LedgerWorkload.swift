@@ -17,6 +17,9 @@ final class LedgerWorkload: TransactionWorkload {
     /// The seeded weight of each kind of transaction.
     private let weights: [(kind: Kind, weight: Int)]
     private let markedPercent: Int
+    /// The number of clients that only read. If there are any, the others only transfer, and so go on while reads wait.
+    /// Otherwise all clients soon wait for the first stalled transaction, and there is seldom a second one.
+    private let auditors: Int
     /// Timestamps that clients have seen, used for historical reads.
     private var known: [Timestamp] = []
     private static let opening: Int64 = 100
@@ -42,8 +45,9 @@ final class LedgerWorkload: TransactionWorkload {
         case historicalRead
     }
 
-    init(_ chance: inout Chance) {
-        accounts = (0..<chance.from(2...8)).map { Account("account", $0) }
+    init(_ chance: inout Chance, accounts count: ClosedRange<Int>, auditors: Int) {
+        self.auditors = auditors
+        accounts = (0..<chance.from(count)).map { Account("account", $0) }
         purses = (0..<chance.from(2...5)).map { Account("purse", $0) }
         stocks = (0..<chance.from(1...3)).map { Account("stock", $0) }
         var weights: [(kind: Kind, weight: Int)] = []
@@ -94,6 +98,11 @@ final class LedgerWorkload: TransactionWorkload {
         case .historicalRead:
             return snapshot(&chance, known.isEmpty ? .snapshot : .historicalRead(chance.pick(known)), timeout(&chance))
         }
+    }
+
+    func next(_ chance: inout Chance, for client: Int) -> TransactionJob {
+        guard auditors > 0 else { return next(&chance) }
+        return client < auditors ? snapshot(&chance, .snapshot, timeout(&chance)) : transfer(&chance)
     }
 
     func closing(_ chance: inout Chance) -> [TransactionJob] {

@@ -11,11 +11,18 @@ protocol TransactionWorkload: AnyObject {
     /// Returns a client's next transaction.
     func next(_ chance: inout Chance) -> TransactionJob
 
+    /// Returns the next transaction of the client with this index, if clients differ in what they do.
+    func next(_ chance: inout Chance, for client: Int) -> TransactionJob
+
     /// Returns the final transactions, which run sequentially after all clients have finished.
     func closing(_ chance: inout Chance) -> [TransactionJob]
 
     /// Returns descriptions of all violations.
     func findings() -> [String]
+}
+
+extension TransactionWorkload {
+    func next(_ chance: inout Chance, for client: Int) -> TransactionJob { next(&chance) }
 }
 
 /// A client transaction and the callbacks that record it.
@@ -79,11 +86,12 @@ final class TransactionClients: Workload {
     func begin(_ world: World) {
         let opener = Client(chance.fork(), number: newClientNumber())
         perform(workload.opening()[...], opener, world) { [self, unowned world] in
-            for client in clients { runNext(client, world) }
+            for index in clients.indices { runNext(index, world) }
         }
     }
 
-    private func runNext(_ client: Client, _ world: World) {
+    private func runNext(_ index: Int, _ world: World) {
+        let client = clients[index]
         let pause =
             client.chance.percent(20) ? client.chance.milliseconds(1...60) : client.chance.microseconds(0...3000)
         world.scheduler.after(pause) { [self, unowned world] in
@@ -91,7 +99,8 @@ final class TransactionClients: Workload {
                 client.isFinished = true
                 return closeIfDone(world)
             }
-            perform(workload.next(&client.chance), client, world) { [self, unowned world] in runNext(client, world) }
+            let job = workload.next(&client.chance, for: index)
+            perform(job, client, world) { [self, unowned world] in runNext(index, world) }
         }
     }
 

@@ -17,6 +17,10 @@ struct RepartitionMix {
     init?(_ drawn: Chance) {
         var chance = drawn
         guard chance.percent(60) else { return nil }
+        self.init(drawing: &chance)
+    }
+
+    init(drawing chance: inout Chance) {
         order = .milliseconds(chance.from(100...1500))
         copyBytes = chance.pick([300, 4 << 10, 8 << 20])
         splitBytes = chance.pick([0, 0, 0, 20_000])

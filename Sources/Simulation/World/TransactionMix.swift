@@ -7,6 +7,10 @@ struct TransactionMix {
     var hasRegisters: Bool
     /// Clients of each workload.
     var clients: Int
+    /// The bounds on the number of the ledger's accounts.
+    var accounts = 2...8
+    /// How many of the ledger's clients only read.
+    var auditors = 0
     /// Partitions over which the keys of transactions are spread.
     var partitions: Int
     /// The percentage of commits during which the coordinator crashes.
@@ -52,7 +56,7 @@ struct TransactionMix {
         garbageCollection.retention = max(garbageCollection.retention, .seconds(10))
     }
 
-    private init(drawing chance: inout Chance) {
+    init(drawing chance: inout Chance) {
         let first = chance.below(3)
         hasLedger = first == 0 || chance.percent(40)
         hasLists = first == 1 || chance.percent(40)
@@ -84,7 +88,7 @@ struct TransactionMix {
     /// Creates the workloads, each with its own clients.
     mutating func workloads() -> [any Workload] {
         var found: [any TransactionWorkload] = []
-        if hasLedger { found.append(LedgerWorkload(&chance)) }
+        if hasLedger { found.append(LedgerWorkload(&chance, accounts: accounts, auditors: auditors)) }
         if hasLists { found.append(ListWorkload(&chance)) }
         if hasRegisters { found.append(TransactionRegisterWorkload(&chance)) }
         let writers = found.map { TransactionClients($0, clients: clients, chance.fork()) }

@@ -54,7 +54,7 @@ extension World {
 
     // MARK: Processes
 
-    private func kill(power: SimulatedDisk.Survival?) {
+    func kill(power: SimulatedDisk.Survival?) {
         let machine = anyMachine()
         end(machine, power: power)
         startSoon(machine)
@@ -74,7 +74,7 @@ extension World {
         machine.disk.powerFails(atOperation: operation)
     }
 
-    private func pause() {
+    func pause() {
         let machine = anyMachine()
         guard let process = machine.process else { return }
         process.stop()
@@ -129,7 +129,7 @@ extension World {
         }
     }
 
-    private func clog() {
+    func clog() {
         let (a, b) = twoMachines()
         network.clog(a.id, b.id, for: chance.milliseconds(50...2000))
     }

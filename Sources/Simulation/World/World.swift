@@ -78,7 +78,8 @@ final class World {
             options.faultDuration *= 2
         }
         adjust(&options)
-        plan = options.isStable ? FaultPlan() : FaultPlan(&chance, nodes: options.nodes)
+        let hasRandomFaults = options.interruptions?.hasRandomFaults ?? !options.isStable
+        plan = hasRandomFaults ? FaultPlan(&chance, nodes: options.nodes) : FaultPlan()
         trace = Trace(scheduler, timelineLength: timelineLength)
         let first = options.transactions == nil ? 1 : 101
         firstPartitions = Self.systemPartitions(options.transactions)
@@ -167,6 +168,7 @@ final class World {
         scheduleUpgrade()
         scheduleMembership()
         scheduleRepartitioning()
+        scheduleInterruptions()
         scheduleInspections()
     }
 

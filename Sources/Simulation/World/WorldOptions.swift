@@ -20,6 +20,8 @@ struct WorldOptions {
     private(set) var membership: MembershipMix?
     /// Nil if the cluster keeps the partitions that it begins with.
     private(set) var repartitioning: RepartitionMix?
+    /// Nil unless faults are aimed at splits and merges.
+    private(set) var interruptions: InterruptionMix?
     /// Whether nodes, disks and the network between nodes are free of faults. Clocks may still jump. A faulty cluster
     /// is often unavailable, so too few requests reach late steps, such as a refund, to race there.
     var isStable = false
@@ -46,6 +48,24 @@ struct WorldOptions {
         loop.log.compressionBytes = chance.pick([64, 512])
     }
 
+    /// Draws a run in which partitions change all the time and those changes are interrupted. Its ledger has enough
+    /// clients and accounts for several unfinished transactions to have intents in one partition.
+    init(interruptingChanges seed: UInt64, faultSeconds: Int) {
+        var chance = Chance(seed: seed ^ 0x696E_7465_7272_7570)
+        self.init(&chance, faultSeconds: faultSeconds)
+        (partitions, clients) = (1, 1)
+        var mix = TransactionMix(drawing: &chance)
+        (mix.hasLedger, mix.hasLists, mix.hasRegisters) = (true, false, false)
+        (mix.clients, mix.auditors, mix.accounts) = (chance.from(12...20), 4, 16...40)
+        mix.partitions = chance.from(2...4)
+        (mix.coordinatorDeathPercent, mix.oracleKill) = (0, nil)
+        take(mix)
+        var changes = RepartitionMix(drawing: &chance)
+        (changes.order, changes.mergePercent) = (.milliseconds(chance.from(50...200)), 30)
+        take(changes)
+        interruptions = InterruptionMix(&chance)
+    }
+
     /// Draws the transaction options without affecting the seed's other choices.
     mutating func drawTransactions(seed: UInt64) {
         guard let mix = TransactionMix(Chance(seed: seed ^ 0x7472_616E_7361_6374)) else { return }
@@ -56,8 +76,12 @@ struct WorldOptions {
     }
 
     private mutating func drawRepartitioning(seed: UInt64) {
-        repartitioning = RepartitionMix(Chance(seed: seed ^ 0x7370_6C69_7473_2121))
-        if let placement = loop.placement { loop.placement = repartitioning?.adjusting(placement) ?? placement }
+        if let mix = RepartitionMix(Chance(seed: seed ^ 0x7370_6C69_7473_2121)) { take(mix) }
+    }
+
+    private mutating func take(_ mix: RepartitionMix) {
+        repartitioning = mix
+        loop.placement = loop.placement.map(mix.adjusting)
     }
 
     mutating func take(_ mix: MembershipMix) {
