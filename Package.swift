@@ -76,6 +76,27 @@ let capabilityModules: [Target.Dependency] = capabilities.map { .target(name: $0
 
 // MARK: Product
 
+/// The dependencies of Gala's dependencies. They are pinned too, so that every clone builds the tested versions.
+let indirectPackages: [(name: String, version: Version, product: String)] = [
+    ("swift-algorithms", "1.2.1", "Algorithms"),
+    ("swift-async-algorithms", "1.1.4", "AsyncAlgorithms"),
+    ("swift-atomics", "1.3.0", "Atomics"),
+    ("swift-configuration", "1.4.0", "Configuration"),
+    ("swift-distributed-tracing", "1.7.3", "Tracing"),
+    ("swift-http-structured-headers", "1.7.0", "StructuredFieldValues"),
+    ("swift-metrics", "2.13.0", "Metrics"),
+    ("swift-nio-http2", "1.46.0", "NIOHTTP2"),
+    ("swift-nio-transport-services", "1.28.0", "NIOTransportServices"),
+    ("swift-numerics", "1.1.1", "RealModule"),
+    ("swift-service-context", "1.5.1", "ServiceContextModule"),
+    ("swift-system", "1.8.1", "SystemPackage"),
+]
+
+/// SwiftPM warns of a package that no target names. The condition keeps these products out of the build.
+let unusedProducts: [Target.Dependency] = indirectPackages.map {
+    .product(name: $0.product, package: $0.name, condition: .when(platforms: [.windows]))
+}
+
 let systemLibraries: [Target] = [
     .binding("CArchive", pkgConfig: "libarchive", apt: "libarchive-dev"),
     .binding("CCmark", pkgConfig: "libcmark", apt: "libcmark-dev"),
@@ -183,7 +204,7 @@ let programs: [Target] = [
     .program("gala", ["GalaServer"]),
     .program("galactl", ["Domain", "GalactlKit"]),
     .program("galasim", ["DomainSimulation", "Simulation", .argumentParser]),
-    .module("Programs", ["gala", "galactl"]),
+    .module("Programs", ["gala", "galactl"] + unusedProducts),
     .module("BuildInfo", [], plugins: ["GenerateBuildInfo"]),
     .plugin(name: "GenerateBuildInfo", capability: .buildTool(), exclude: ["generate.sh"]),
 ]
@@ -319,20 +340,7 @@ let package = Package(
         .package(url: "https://github.com/swift-server/async-http-client", exact: "1.37.0"),
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", exact: "2.13.0"),
         .package(url: "https://github.com/vapor/jwt-kit", exact: "5.7.1"),
-        // Their dependencies, so that every clone builds the versions that were tested.
-        .package(url: "https://github.com/apple/swift-algorithms", exact: "1.2.1"),
-        .package(url: "https://github.com/apple/swift-async-algorithms", exact: "1.1.4"),
-        .package(url: "https://github.com/apple/swift-atomics", exact: "1.3.0"),
-        .package(url: "https://github.com/apple/swift-configuration", exact: "1.4.0"),
-        .package(url: "https://github.com/apple/swift-distributed-tracing", exact: "1.7.3"),
-        .package(url: "https://github.com/apple/swift-http-structured-headers", exact: "1.7.0"),
-        .package(url: "https://github.com/apple/swift-metrics", exact: "2.13.0"),
-        .package(url: "https://github.com/apple/swift-nio-http2", exact: "1.46.0"),
-        .package(url: "https://github.com/apple/swift-nio-transport-services", exact: "1.28.0"),
-        .package(url: "https://github.com/apple/swift-numerics", exact: "1.1.1"),
-        .package(url: "https://github.com/apple/swift-service-context", exact: "1.5.1"),
-        .package(url: "https://github.com/apple/swift-system", exact: "1.8.1"),
-    ],
+    ] + indirectPackages.map { .package(url: "https://github.com/apple/\($0.name)", exact: $0.version) },
     targets: [
         systemLibraries, store, domain, capabilities, api, programs, testSupport, testTools, releaseClients, tests,
     ].flatMap { $0 }

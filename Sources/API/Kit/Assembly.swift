@@ -16,6 +16,7 @@ package enum Assembly {
     }
 }
 
+/// The list of all capabilities and web features, which the target `API` provides.
 package protocol AssemblyList {
     static var all: [Any.Type] { get }
 }

@@ -1,44 +1,20 @@
-internal import APIFrame
+package import APIFrame
 internal import APIPlatform
-internal import KVStore
 
-/// An option of a `select` element.
-struct DonorsOption: Sendable {
-    let value: String
-    let text: String
-    let isChosen: Bool
-}
+extension DonorsCapability: PageProvider {
+    private static let root = "/organizations/{organization}"
 
-/// A request for a page about an organization's gifts and donors, from a user who may see them.
-struct DonorsVisit: Sendable {
-    let user: UserID
-    let organization: OrganizationID
-    let overview: DonorLists.Overview
-
-    var root: String { "/organizations/\(organization)" }
-
-    init(_ call: PageCall, _ platform: Platform, of organization: OrganizationID? = nil) async throws {
-        user = try call.user()
-        self.organization = try organization ?? call.id("organization")
-        overview = try await platform.donorLists.overview(of: self.organization, for: user)
-    }
-
-    func event(_ id: EventID?) -> Event? { overview.events.first { $0.id == id } }
-
-    func event(named text: String?) -> Event? { event(text.flatMap { EventID($0) }) }
-
-    /// The events that can get offline gifts, with their currencies.
-    func causeOptions(chosen: String?) -> [DonorsOption] {
-        overview.events.filter { $0.status != .cancelled }.map { event in
-            let text = "\(event.details.name) (\(event.currency.code))"
-            return DonorsOption(value: event.id.description, text: text, isChosen: event.id.description == chosen)
-        }
-    }
-
-    /// Reads the form's field `event`.
-    func cause(_ form: inout Form) -> Event? {
-        let found = event(named: form.text("event"))
-        if found == nil { form.refuse("event", "Cause", "Please choose a cause.") }
-        return found
-    }
+    package static let menuEntries: [MenuEntry] = [
+        MenuEntry(
+            "Donors",
+            root + "/donors",
+            in: .donors,
+            rank: 0,
+            covering: [root + "/contacts", root + "/duplicate-donors"]
+        ),
+        MenuEntry("Gifts", root + "/gifts", in: .donors, rank: 10, covering: [root + "/offline-gifts"]),
+        MenuEntry("Record a gift", root + "/offline-gifts/new", in: .donors, rank: 20),
+        MenuEntry("Import", root + "/imports", in: .donors, rank: 30),
+        MenuEntry("Messages", root + "/messages", in: .donors, rank: 40),
+    ]
 }

@@ -1,0 +1,44 @@
+internal import APIFrame
+internal import APIPlatform
+internal import KVStore
+
+/// An option of a `select` element.
+struct DonorsOption: Sendable {
+    let value: String
+    let text: String
+    let isChosen: Bool
+}
+
+/// A request for a page about an organization's gifts and donors, from a user who may see them.
+struct DonorsVisit: Sendable {
+    let user: UserID
+    let organization: OrganizationID
+    let overview: DonorLists.Overview
+
+    var root: String { "/organizations/\(organization)" }
+
+    init(_ call: PageCall, _ platform: Platform, of organization: OrganizationID? = nil) async throws {
+        user = try call.user()
+        self.organization = try organization ?? call.id("organization")
+        overview = try await platform.donorLists.overview(of: self.organization, for: user)
+    }
+
+    func event(_ id: EventID?) -> Event? { overview.events.first { $0.id == id } }
+
+    func event(named text: String?) -> Event? { event(text.flatMap { EventID($0) }) }
+
+    /// The events that can get offline gifts, with their currencies.
+    func causeOptions(chosen: String?) -> [DonorsOption] {
+        overview.events.filter { $0.status != .cancelled }.map { event in
+            let text = "\(event.details.name) (\(event.currency.code))"
+            return DonorsOption(value: event.id.description, text: text, isChosen: event.id.description == chosen)
+        }
+    }
+
+    /// Reads the form's field `event`.
+    func cause(_ form: inout Form) -> Event? {
+        let found = event(named: form.text("event"))
+        if found == nil { form.refuse("event", "Cause", "Please choose a cause.") }
+        return found
+    }
+}
