@@ -2,7 +2,8 @@ import Domain
 import HTTPTypes
 import Testing
 
-@testable import APIRoutes
+@testable import APIDispatch
+@testable import APIPlatform
 @testable import APITestSupport
 
 /// The pages of dispatch and reports, with lists that are longer than one page.

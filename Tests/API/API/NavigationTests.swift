@@ -1,7 +1,7 @@
 import HTTPTypes
 import Testing
 
-@testable import APIPages
+@testable import API
 @testable import APITestSupport
 
 @Suite struct NavigationTests {

@@ -6,8 +6,8 @@ import Raft
 import Testing
 
 @testable import API
+@testable import APIFrame
 @testable import APIKit
-@testable import APIPages
 @testable import APITestSupport
 
 @Suite struct PageLanguageTests {

@@ -3,7 +3,7 @@ import HTTPTypes
 import Testing
 
 @testable import API
-@testable import APIPages
+@testable import APIFrame
 @testable import APITestSupport
 
 @Suite struct AccountPageTests {

@@ -4,7 +4,6 @@ import ModelStore
 import Testing
 
 @testable import API
-@testable import APIPages
 @testable import APITestSupport
 
 @Suite struct AccountSecurityPageTests {

@@ -9,7 +9,6 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
 @testable import APITestSupport
 
 /// Consent to a membership, and the end of access with a membership or a session.

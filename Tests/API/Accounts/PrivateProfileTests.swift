@@ -7,7 +7,6 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
 @testable import APITestSupport
 
 @Suite struct PrivateProfileTests {

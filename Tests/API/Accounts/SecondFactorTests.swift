@@ -5,8 +5,8 @@ import ModelStore
 import Testing
 
 @testable import API
+@testable import APIAccounts
 @testable import APIKit
-@testable import APIRoutes
 @testable import APITestSupport
 
 @Suite struct SecondFactorTests {

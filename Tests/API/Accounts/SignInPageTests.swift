@@ -4,7 +4,7 @@ import ModelStore
 import Testing
 
 @testable import API
-@testable import APIPages
+@testable import APIFrame
 @testable import APITestSupport
 
 @Suite struct SignInPageTests {

@@ -1,7 +1,7 @@
-import APIRoutes
 import Testing
 
-@testable import APIPages
+@testable import APIConsole
+@testable import APIPlatform
 
 @Suite struct ClusterViewTests {
     /// Returns the view of four nodes, of which node 2 is down, and of one partition with the given voters.

@@ -6,8 +6,8 @@ import NIOConcurrencyHelpers
 import Testing
 
 @testable import API
-@testable import APIPages
-@testable import APIRoutes
+@testable import APIConsole
+@testable import APIPlatform
 @testable import APITestSupport
 
 @Suite struct ConsoleOverviewTests {

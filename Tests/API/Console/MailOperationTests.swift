@@ -7,8 +7,9 @@ import NIOConcurrencyHelpers
 import Testing
 
 @testable import API
+@testable import APIAccounts
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 @Suite(.timeLimit(.minutes(5))) struct MailOperationTests {

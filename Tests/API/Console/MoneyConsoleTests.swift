@@ -9,8 +9,9 @@ import PaymentSandbox
 import Testing
 
 @testable import API
+@testable import APIConsole
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 @testable import DomainCore
 

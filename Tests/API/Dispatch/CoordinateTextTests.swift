@@ -2,7 +2,7 @@ import Domain
 import Raft
 import Testing
 
-@testable import APIPages
+@testable import APIDispatch
 
 @Suite struct CoordinateTextTests {
     private static let zurich = [

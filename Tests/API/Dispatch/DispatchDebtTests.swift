@@ -7,7 +7,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 /// Nobody owes an amount that they did not see or confirm, and an admin can end any debt.

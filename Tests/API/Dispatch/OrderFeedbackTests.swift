@@ -4,7 +4,7 @@ import Raft
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIDispatch
 @testable import APITestSupport
 
 @Suite struct OrderFeedbackTests {

@@ -1,8 +1,8 @@
 import Domain
 import Testing
 
+@testable import APIGiving
 @testable import APIKit
-@testable import APIRoutes
 
 @Suite struct EndpointTests {
     /// Scopes are part of stored idempotency keys, so a retry after an upgrade must produce the same bytes.

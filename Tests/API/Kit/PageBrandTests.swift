@@ -2,7 +2,7 @@ import Domain
 import HTTPTypes
 import Testing
 
-@testable import APIPages
+@testable import APIFrame
 @testable import APITestSupport
 
 @Suite struct PageBrandTests {

@@ -4,7 +4,7 @@ import HTTPTypes
 import Testing
 
 @testable import API
-@testable import APIPages
+@testable import APIFrame
 @testable import APITestSupport
 
 @Suite struct PageFrameTests {
@@ -62,12 +62,14 @@ import Testing
     }
 
     @Test func allPageFilesAreEmbedded() throws {
-        let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../../Sources/API/Pages")
+        let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../../Sources/API")
         var found: Set<String> = []
         for path in try FileManager.default.subpathsOfDirectory(atPath: folder.standardized.path) {
             let parts = path.split(separator: "/")
-            guard parts.count == 3, ["Assets", "Templates", "Translations"].contains(parts[1]) else { continue }
-            let name = "\(parts[1])/\(parts[2])"
+            // APIKit embeds its own files, which are not for pages.
+            guard parts.count == 4, parts[0] != "Kit", ["Assets", "Templates", "Translations"].contains(parts[2])
+            else { continue }
+            let name = "\(parts[2])/\(parts[3])"
             found.insert(name)
             #expect(BuiltInFiles.all[name] == (try String(contentsOf: folder.appending(path: path), encoding: .utf8)))
         }

@@ -4,7 +4,7 @@ import NIOHTTP1
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIFastPath
 @testable import APITestSupport
 
 @Suite struct PlainHeadTests {

@@ -5,8 +5,8 @@ import NIOCore
 import Testing
 
 @testable import API
+@testable import APIFrame
 @testable import APIKit
-@testable import APIPages
 @testable import APITestSupport
 
 @Suite struct ResponseCompressionTests {

@@ -3,7 +3,7 @@ import KVStore
 import Testing
 
 @testable import API
-@testable import APIPages
+@testable import APIFrame
 
 @Suite struct RetryPolicyTests {
     /// Returns the error of a request whose attempts end with `ends` in order. Nil is a success, and the last element

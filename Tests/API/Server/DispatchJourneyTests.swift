@@ -6,7 +6,8 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIPositions
 @testable import APITestSupport
 
 /// The 19 steps from a user's position to their feedback, in order and over HTTP.

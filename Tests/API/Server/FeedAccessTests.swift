@@ -8,7 +8,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 /// A feed shows only what its caller may see, and ends with their rights.

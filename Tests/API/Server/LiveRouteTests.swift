@@ -7,7 +7,8 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIStore
 @testable import APITestSupport
 
 /// Routes that a listening server handles differently from the router alone.

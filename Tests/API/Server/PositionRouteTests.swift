@@ -6,7 +6,9 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIPositions
+@testable import APIStore
 @testable import APITestSupport
 @testable import DomainCore
 

@@ -3,7 +3,7 @@ import KVStore
 import NIOConcurrencyHelpers
 import Testing
 
-@testable import APIRoutes
+@testable import APIGiving
 
 @Suite(.timeLimit(.minutes(1))) struct SharedChangeReaderTests {
     private typealias Reader = SharedChangeReader<String, UInt64>

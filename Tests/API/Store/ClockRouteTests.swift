@@ -2,7 +2,8 @@ import Domain
 import KVStore
 import Testing
 
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIStore
 
 @Suite struct ClockRouteTests {
     private static let day: Int64 = 86_400_000

@@ -3,7 +3,7 @@ import NIOConcurrencyHelpers
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 @Suite struct HealthTests {

@@ -6,8 +6,10 @@ import ModelStore
 import Testing
 
 @testable import API
+@testable import APIGiving
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIStore
 @testable import APITestSupport
 
 /// The effects of background maintenance, observed through the API.
@@ -88,7 +90,8 @@ import Testing
             server.model.advance(by: .seconds(5))
             let store = DegradedBackend(server.model, at: Home(of: donor.id))
             let services = Services(database: Database(store), ids: server.services.ids)
-            let maintenance = MaintenanceService(services, topUps: TopUps(services, gateway: SandboxGateway()))
+            let topUps = TopUps(services, gateway: SandboxGateway())
+            let maintenance = MaintenanceService(services, tasks: Maintenance.tasks(services, topUps: topUps))
             await maintenance.round()
             #expect(maintenance.counts.failures == 1 && maintenance.counts.topUpsSettled == 0)
             await maintenance.round()

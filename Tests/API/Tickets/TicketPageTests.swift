@@ -3,7 +3,6 @@ import HTTPTypes
 import Testing
 
 @testable import API
-@testable import APIRoutes
 @testable import APITestSupport
 
 @Suite struct TicketPageTests {

@@ -6,8 +6,9 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
+@testable import APITickets
 
 @Suite struct TicketRouteTests {
     /// An event with places for ten, and a ticket type.

@@ -3,8 +3,8 @@ import HTTPTypes
 import Testing
 
 @testable import API
+@testable import APIFrame
 @testable import APIKit
-@testable import APIPages
 @testable import APITestSupport
 
 /// Anybody can get a guest's token for any address, so opening a route or a page to guests must be deliberate.

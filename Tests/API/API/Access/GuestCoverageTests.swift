@@ -7,7 +7,6 @@ import PaymentSandbox
 import Testing
 
 @testable import API
-@testable import APIRoutes
 @testable import APITestSupport
 
 /// Fails for a route that takes a user's id and has not decided what it does with a guest user's.

@@ -9,7 +9,6 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIPages
 @testable import APITestSupport
 
 /// Checks the access of guest tokens and links to every route and page.

@@ -2,7 +2,7 @@ import DomainHarness
 import Testing
 
 @testable import API
-@testable import APIPages
+@testable import APIFrame
 @testable import APITestSupport
 
 /// Opens every page and sends every form as people who have no right to it. See ``PageMatrix``.

@@ -3,7 +3,7 @@ import Foundation
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 /// Fails for a new capability or job until it says how its rights end, and for a grant until a test ends it.

@@ -8,7 +8,6 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
 @testable import APITestSupport
 
 @Suite(.timeLimit(.minutes(5))) struct AnonymityTests {

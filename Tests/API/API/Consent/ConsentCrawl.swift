@@ -8,7 +8,6 @@ import ModelStore
 import Testing
 
 @testable import API
-@testable import APIRoutes
 @testable import APITestSupport
 
 /// Reads everything that Mia's organization can read or is sent, and notes where Zelda's marks appear.

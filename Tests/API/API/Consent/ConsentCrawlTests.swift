@@ -7,8 +7,9 @@ import ModelStore
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
+@testable import APITickets
 
 @Suite struct ConsentCrawlTests {
     @Test func anOrganizationLearnsNothingAboutAUserUntilTheyAccept() async throws {

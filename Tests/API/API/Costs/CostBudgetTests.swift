@@ -7,7 +7,6 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
 @testable import APITestSupport
 
 /// Pins what the main journeys cost the store. A gift or sale follows one that is not measured, because a cause's first

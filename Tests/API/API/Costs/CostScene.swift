@@ -9,7 +9,8 @@ import NIOCore
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIStore
 @testable import APITestSupport
 @testable import DomainCore
 

@@ -3,7 +3,7 @@ import NIOCore
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIDocumentation
 @testable import APITestSupport
 
 @Suite struct DocumentationTests {

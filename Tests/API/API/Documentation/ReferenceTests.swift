@@ -4,7 +4,8 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIStore
 @testable import APITestSupport
 
 /// Generates reference pages from the program's declarations. `Tests/Docs` has those that need no build.

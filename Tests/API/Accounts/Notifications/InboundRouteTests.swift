@@ -4,7 +4,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIOffice
 @testable import APITestSupport
 
 /// `/v1/inbound`, which authenticates by a shared secret.

@@ -5,7 +5,8 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIStore
 @testable import APITestSupport
 @testable import DomainCore
 

@@ -7,7 +7,6 @@ import ModelStore
 import Testing
 
 @testable import API
-@testable import APIRoutes
 @testable import APITestSupport
 
 @Suite struct GiftFigureTests {

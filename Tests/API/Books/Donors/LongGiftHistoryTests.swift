@@ -2,7 +2,7 @@ import Domain
 import KVStore
 import Testing
 
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 @testable import DomainDonations
 

@@ -1,7 +1,7 @@
 import Domain
 import Testing
 
-@testable import APIRoutes
+@testable import APISpreadsheets
 @testable import APITestSupport
 
 @Suite struct WorkbookImportTests {

@@ -7,7 +7,8 @@ import PaymentSandbox
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIBooks
+@testable import APIPlatform
 @testable import APITestSupport
 @testable import DomainCharities
 

@@ -7,7 +7,6 @@ import PaymentSandbox
 import Testing
 
 @testable import API
-@testable import APIRoutes
 @testable import APITestSupport
 @testable import DomainCharities
 

@@ -5,7 +5,7 @@ import ModelStore
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIGiving
 @testable import APITestSupport
 
 @Suite struct CountryProfileTests {

@@ -6,7 +6,7 @@ import PDF
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 @Suite struct LetterheadTests {

@@ -6,8 +6,10 @@ import PaymentSandbox
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIGiving
+@testable import APIPlatform
 @testable import APITestSupport
+@testable import APITickets
 
 /// Downloads of receipts and tickets. `PDFTests` checks their content.
 @Suite struct PDFRouteTests {

@@ -7,7 +7,7 @@ import PaymentSandbox
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 @testable import DomainCharities
 

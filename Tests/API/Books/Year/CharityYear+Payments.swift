@@ -4,7 +4,7 @@ import HTTPTypes
 import PaymentSandbox
 import Testing
 
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 /// Online money. The sandbox charges 1 % of a payment, and a fee for each dispute that is not won.

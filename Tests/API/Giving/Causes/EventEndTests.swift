@@ -6,7 +6,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 /// Sales, recurring gifts, payouts and labels agree on when an event without an end is over.

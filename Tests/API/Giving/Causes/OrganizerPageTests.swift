@@ -5,8 +5,8 @@ import NIOConcurrencyHelpers
 import Testing
 
 @testable import API
-@testable import APIPages
-@testable import APIRoutes
+@testable import APIFrame
+@testable import APIPlatform
 @testable import APITestSupport
 
 @Suite struct OrganizerPageTests {

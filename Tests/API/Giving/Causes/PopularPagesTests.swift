@@ -2,7 +2,7 @@ import HTTPTypes
 import NIOCore
 import Testing
 
-@testable import APIPages
+@testable import APIGiving
 
 @Suite struct PopularPagesTests {
     private let pages = PopularPages()

@@ -1,7 +1,7 @@
 import Raft
 import Testing
 
-@testable import APIPages
+@testable import APIGiving
 
 @Suite struct StoryMarkupTests {
     private static func plain(_ story: String) -> String {

@@ -7,9 +7,10 @@ import NIOCore
 import Testing
 
 @testable import API
+@testable import APIFrame
+@testable import APIGiving
 @testable import APIKit
-@testable import APIPages
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 /// The donation pages, in a browser without scripts.

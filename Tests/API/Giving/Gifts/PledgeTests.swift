@@ -6,7 +6,8 @@ import PaymentSandbox
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIGiving
+@testable import APIPlatform
 @testable import APITestSupport
 
 extension CheckoutScene {

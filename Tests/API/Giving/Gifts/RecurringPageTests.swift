@@ -4,8 +4,9 @@ import ModelStore
 import Testing
 
 @testable import API
-@testable import APIPages
-@testable import APIRoutes
+@testable import APIFrame
+@testable import APIPlatform
+@testable import APIStore
 @testable import APITestSupport
 @testable import DomainCore
 

@@ -7,8 +7,9 @@ import PaymentSandbox
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
+@testable import APITickets
 
 @Suite struct TypedAddressTests {
     // MARK: Accounts

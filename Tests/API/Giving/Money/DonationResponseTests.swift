@@ -3,8 +3,8 @@ import NIOCore
 import Testing
 
 @testable import API
+@testable import APIGiving
 @testable import APIKit
-@testable import APIRoutes
 
 /// The fast encoder and the schema must produce the same donation response.
 @Suite struct DonationResponseTests {

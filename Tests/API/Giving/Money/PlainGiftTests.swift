@@ -3,8 +3,9 @@ import NIOCore
 import Testing
 
 @testable import API
+@testable import APIFastPath
+@testable import APIGiving
 @testable import APIKit
-@testable import APIRoutes
 @testable import APITestSupport
 
 /// The fast parser of donation bodies must agree with the full parser.

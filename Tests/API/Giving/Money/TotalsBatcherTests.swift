@@ -4,7 +4,7 @@ import NIOConcurrencyHelpers
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIGiving
 @testable import DomainCore
 @testable import DomainDonations
 

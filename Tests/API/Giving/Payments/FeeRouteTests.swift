@@ -3,7 +3,7 @@ import HTTPTypes
 import PaymentSandbox
 import Testing
 
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 @Suite struct FeeRouteTests {

@@ -5,8 +5,9 @@ import NIOConcurrencyHelpers
 import Testing
 
 @testable import API
+@testable import APIGiving
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 /// Gateway errors are reported to the party that can act on them.

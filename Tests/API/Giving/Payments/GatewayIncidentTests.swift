@@ -8,7 +8,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 /// Whoever must act on the gateway's trouble is told.

@@ -5,7 +5,7 @@ import HTTPTypes
 import PaymentSandbox
 import Testing
 
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 /// The pages about money reach every row of their lists.

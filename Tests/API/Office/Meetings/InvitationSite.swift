@@ -2,7 +2,7 @@ import Domain
 import HTTPTypes
 import Testing
 
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 /// A meeting of Olga's, to which the user Ada and the guest Gus are invited.

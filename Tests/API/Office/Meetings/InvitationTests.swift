@@ -3,7 +3,6 @@ import HTTPTypes
 import KVStore
 import Testing
 
-@testable import APIRoutes
 @testable import APITestSupport
 @testable import DomainMeetings
 

@@ -4,7 +4,7 @@ import KVStore
 import Testing
 
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIOffice
 @testable import APITestSupport
 
 /// What attendees and organizers learn from each other. The model's clock starts on Sunday, 15 June 2025.

@@ -2,7 +2,8 @@ import Domain
 import Testing
 
 @testable import API
-@testable import APIPages
+@testable import APIFrame
+@testable import APIOffice
 @testable import APITestSupport
 
 /// Meetings in a browser without scripts. The model's clock starts on Sunday, 15 June 2025.

@@ -4,7 +4,6 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
 @testable import APITestSupport
 
 /// The model's clock starts on Sunday, 15 June 2025.

@@ -4,7 +4,7 @@ import KVStore
 import ModelStore
 import Testing
 
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 /// Consent, identity, ended rights, quotas and erasure in meetings. Every user's real name is "Buy now".

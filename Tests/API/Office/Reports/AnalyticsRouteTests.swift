@@ -5,7 +5,7 @@ import ModelStore
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 @Suite(.timeLimit(.minutes(10))) struct AnalyticsRouteTests {

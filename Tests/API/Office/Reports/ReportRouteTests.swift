@@ -5,7 +5,8 @@ import ModelStore
 import Testing
 
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIStore
 @testable import APITestSupport
 @testable import DomainCore
 

@@ -4,8 +4,8 @@ import Raft
 import Testing
 
 @testable import API
+@testable import APIFrame
 @testable import APIKit
-@testable import APIPages
 @testable import APITestSupport
 
 /// Files in the pages' forms.

@@ -7,7 +7,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIOffice
 @testable import APITestSupport
 
 /// Mail and chat messages that open and join support cases.

@@ -5,7 +5,7 @@ import HTTPTypes
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
 
 extension CharityWorld {
     static let grace = #"{"name": "Grace Hopper", "email": "grace@example.org", "address": "2 Hill\nBath"}"#

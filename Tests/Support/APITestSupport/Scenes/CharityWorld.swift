@@ -6,7 +6,8 @@ import ModelStore
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIStore
 @testable import DomainCore
 
 /// A server with mail, and the organization River Homes with its owner Amelie and its cause Roofs.

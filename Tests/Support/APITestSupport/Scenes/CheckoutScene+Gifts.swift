@@ -6,7 +6,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
 
 /// The organizer's view of the gifts.
 extension CheckoutScene {

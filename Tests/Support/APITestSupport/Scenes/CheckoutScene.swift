@@ -8,7 +8,8 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIStore
 @testable import DomainCore
 
 /// A server without `gateway.cardPage`, with an event, its organizer and a payer.

@@ -7,7 +7,8 @@ import ModelStore
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIPositions
 
 /// Mia's organization with an event, a meeting and a service, and the stranger Zelda, whose data is easy to recognize.
 struct ConsentScene: Sendable {

@@ -8,7 +8,9 @@ import NIOConcurrencyHelpers
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIPositions
+@testable import APIStore
 @testable import DomainCore
 
 /// A server with an organization that Mia owns, its associate Alan, who is online 100 m from the place of requests, and

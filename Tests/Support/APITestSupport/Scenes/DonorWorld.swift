@@ -7,7 +7,8 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIStore
 @testable import DomainCore
 
 /// A server with mail, and an organization of Tess's with one cause in euros. The store must verify at the end.

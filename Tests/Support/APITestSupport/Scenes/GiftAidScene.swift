@@ -6,7 +6,7 @@ import ModelStore
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
 
 /// A British charity with a cause in pounds, on 10 June 2026.
 struct GiftAidScene {

@@ -8,7 +8,8 @@ import PaymentSandbox
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIStore
 @testable import DomainCore
 
 /// A server with cards and mail, and an event with a priced and a free ticket type of at most three places a person.

@@ -8,7 +8,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import DomainCore
 
 /// A test server whose jobs run on request, and whose mails and text messages are kept.

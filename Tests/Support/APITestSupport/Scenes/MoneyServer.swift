@@ -10,7 +10,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
 
 /// The API with the money services on a model store, and a fixed set of callers.
 final class MoneyServer: Sendable {

@@ -6,7 +6,8 @@ import ModelStore
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIStore
 @testable import DomainCore
 
 /// A server with an organizer, their event, and Zelda, whose data is easy to recognize.

@@ -3,7 +3,7 @@ import HTTPTypes
 import Testing
 
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import DomainCore
 
 extension TestServer.Client {

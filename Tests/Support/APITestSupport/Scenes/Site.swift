@@ -8,7 +8,8 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIStore
 @testable import DomainCore
 
 /// A server with an organizer, a donor with money, and one event with a ticket type.

@@ -10,7 +10,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
 
 /// Olga's approved organization with the event Roofs, and Dora, who pays. It reads pages, files and mails as they do.
 struct StatementScene {

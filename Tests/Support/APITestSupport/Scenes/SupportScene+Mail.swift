@@ -6,7 +6,8 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIOffice
+@testable import APIPlatform
 
 extension SupportScene {
     static let ada = "ada@example.com"

@@ -7,7 +7,8 @@ import ModelStore
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIStore
 @testable import DomainCore
 
 /// A server with the requester Jo and the agents Gil and Hana. The model's clock starts on Sunday, 15 June 2025.

@@ -3,7 +3,8 @@ import HTTPTypes
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APITickets
 
 /// An event with tickets, created through the API and visited in a browser without scripts.
 struct TicketScene {

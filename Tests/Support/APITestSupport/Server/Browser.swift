@@ -6,7 +6,7 @@ import NIOCore
 import Testing
 
 @testable import API
-@testable import APIPages
+@testable import APIFrame
 
 /// A browser without scripts. It keeps cookies, follows redirects and submits forms with their default values.
 final class Browser: Sendable {

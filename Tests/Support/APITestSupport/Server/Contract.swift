@@ -5,8 +5,8 @@ import Synchronization
 import Testing
 
 @testable import API
+@testable import APIDocumentation
 @testable import APIKit
-@testable import APIRoutes
 
 /// Validates the status, problem code and body of every response in a test against the OpenAPI document.
 struct Contract: Sendable {

@@ -1,7 +1,7 @@
 import FoundationEssentials
 import HTTPTypes
 
-@testable import APIRoutes
+@testable import APIPlatform
 
 enum SamplePicture {
     /// One translucent pixel.

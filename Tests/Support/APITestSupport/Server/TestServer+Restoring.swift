@@ -1,6 +1,7 @@
 import Domain
 
-@testable import APIRoutes
+@testable import APIPlatform
+@testable import APIStore
 
 extension TestServer {
     /// Returns a new server whose time is after that of any backup.

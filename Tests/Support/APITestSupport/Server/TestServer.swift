@@ -12,7 +12,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
-@testable import APIRoutes
+@testable import APIPlatform
 
 /// The whole API on a model store, with a manual clock, an admin account and an unprivileged one.
 ///

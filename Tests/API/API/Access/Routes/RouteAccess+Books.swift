@@ -3,7 +3,7 @@ import HTTPTypes
 import KVStore
 import Testing
 
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 @testable import DomainPayments
 

@@ -3,7 +3,7 @@ import HTTPTypes
 import Testing
 
 @testable import API
-@testable import APIRoutes
+@testable import APIPlatform
 @testable import APITestSupport
 
 extension RouteAccess.Part {
