@@ -164,15 +164,12 @@ struct BatchPlanner {
                 return !hasRoom && isFree.count < TransactionSlots.maxCount
             }
         }
-        var wanted: [OfflineGiftID: ImportedRow.Source] = [:]
-        for candidate in candidates {
-            for key in candidate.repeatableID.flatMap({ slots[$0]?.keys }) ?? [] {
-                guard let source = storedRows[key]?.source, gifts[source.gift] == nil else { continue }
-                if candidate.matches(source) { wanted[source.gift] = source }
-            }
-        }
-        try await loadGifts(wanted.values.sorted { $0.gift < $1.gift })
+        let sources = counts.keys.sorted().flatMap { slots[$0]?.keys ?? [] }.compactMap { storedRows[$0]?.source }
+        try await loadGifts(sources.filter { gifts[$0.gift] == nil })
     }
+
+    /// Returns false if the slot is free, or if its gift has been undone or voided by an import.
+    private func hasGift(_ slot: DonorDigest) -> Bool { self[slot].source.flatMap { gifts[$0.gift]?.row } != nil }
 
     /// Each slot serves one row of a file, so two rows with the same id and day stay two gifts.
     private mutating func plan(_ candidate: ImportCandidate, among keys: [DonorDigest]) async throws {
@@ -181,7 +178,13 @@ struct BatchPlanner {
         let unclaimed = all.filter {
             self[$0].booked > 0 && (candidate.action == .deduct || !self[$0].isClaimed(by: id))
         }
-        if let (key, gift) = bestGift(for: candidate, in: unclaimed) {
+        let best = bestGift(for: candidate, in: unclaimed)
+        // A file with other gifts of this id may have linked a refund to one of those.
+        var candidate = candidate
+        for other in all where other != best?.0 && hasGift(other) {
+            candidate.refunds.removeAll { row in self[other].source?.refunds.contains { $0.id == row.id } == true }
+        }
+        if let (key, gift) = best {
             if candidate.isRepeated { self[key].meet(in: id) }
             return update(gift, at: key, candidate)
         }
@@ -205,7 +208,9 @@ struct BatchPlanner {
             operations += 1
         }
         // The preview has asked about repetitions within the file.
-        if upload.booked > booked, !candidate.isRepeated, !unclaimed.isEmpty { batch.upload.repeated += 1 }
+        if upload.booked > booked, !candidate.isRepeated, unclaimed.contains(where: { $0 != key && hasGift($0) }) {
+            batch.upload.repeated += 1
+        }
     }
 
     private func bestGift(for candidate: ImportCandidate, in keys: [DonorDigest]) -> (DonorDigest, OfflineGift)? {

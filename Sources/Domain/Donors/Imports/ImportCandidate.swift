@@ -13,7 +13,7 @@ struct ImportCandidate {
 
     let action: Action
     let payment: ImportedPayment
-    let refunds: [ImportLinks.Refund]
+    var refunds: [ImportLinks.Refund]
     let donor: DonorDigest
     /// The slot that its position among the file's gifts with this id gives it.
     let transaction: DonorDigest?

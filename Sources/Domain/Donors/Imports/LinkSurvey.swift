@@ -113,12 +113,14 @@ struct LinkSurvey {
         }
     }
 
-    /// Prefers the same amount, then a payment that is marked as refunded, then a gift, then the latest.
+    /// Prefers the same amount or, if the refund names an id, a payment before it. Then a payment that is marked as
+    /// refunded, then a gift, then the latest.
     private func payment(of refund: Payment, among indexes: [Int], isNamed: Bool) -> Int? {
         func rank(_ index: Int) -> (Int, Int, Int) {
             let payment = payments[index]
             let role = payment.role == .returned ? 2 : payment.role == .gift ? 1 : 0
-            return (!isNamed && payment.remaining == refund.amount ? 1 : 0, role, payment.day)
+            let fits = isNamed ? payment.day <= refund.day : payment.remaining == refund.amount
+            return (fits ? 1 : 0, role, payment.day)
         }
         return indexes.suffix(Self.maxCandidates)
             .filter { isNamed || payments[$0].day <= refund.day && payments[$0].remaining >= refund.amount }

@@ -95,6 +95,32 @@ import Testing
         }
     }
 
+    /// Alone with March, the refund can only be linked to that gift. In the whole year it is January's.
+    @Test(arguments: [1, 3])
+    func aCumulativeFileDeductsARefundOnce(firstMonth: Int) async throws {
+        try await DonorWorld.run { world in
+            let header = "Transaction ID,Reference Txn ID,Type,Name,Amount,Date"
+            let gifts = (1...3).map { "SO-ALDER-01,,Payment,Ada Alder,50,2024-0\($0)-15" }
+            let refund = "R1,SO-ALDER-01,Refund,Ada Alder,-30,2024-01-20"
+            _ = try await world.importLines(header, gifts[firstMonth - 1], refund)
+            #expect(try await world.offline() == 2_000)
+            let preview = try await world.upload(([header, refund] + gifts).joined(separator: "\n").utf8)
+            _ = try await world.answerImport(preview, ticking: [""])
+            #expect(try await world.finish(preview)["status"].string == "done")
+            #expect(try await world.offline() == 12_000)
+        }
+    }
+
+    @Test func undoneGiftsCauseNoWarning() async throws {
+        try await DonorWorld.run { world in
+            let imports = [
+                try await Self.load([Self.row(1)], in: world), try await Self.load([Self.row(2)], in: world),
+            ]
+            for done in imports.reversed() { _ = try await world.finish(done, "undo") }
+            #expect(try await Self.counts(Self.row(3), in: world) == [1, 0, 0, 0])
+        }
+    }
+
     @Test func aLaterRefundIsDeductedOnceFromTheLatestGiftBeforeIt() async throws {
         try await DonorWorld.run { world in
             try await Self.load([Self.row(1, 10)], in: world)
