@@ -80,7 +80,7 @@ struct GiftFormView: Sendable {
         for name in form.names(like: "to-*") where !others.contains(where: { name == "to-\($0.id)" }) {
             shown.put("", for: name)
         }
-        if !hasCards { shown.put("", for: "fee") }
+        if !hasCards { shown.put("wallet", for: "source") }
         fee = hasCards && cardFee.isOffered ? Self.feeHint(of: shown, for: event, fee: cardFee) : nil
         giftAid = giftAidCharity.map { GiftAidFields(charity: $0, filled) }
         isTaxSectionOpen = TaxDetails.isWanted(in: form) || giftAid?.isDeclared == true
