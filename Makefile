@@ -21,7 +21,7 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 
 .DEFAULT_GOAL := help
 .PHONY: help packages python lint reference programs check mutations-apply run stop clean-data local-cluster \
-	demo demo-failover package test test-programs server-tests router-tests computing-tests smoke releases \
+	demo demo-failover package test test-programs tools server-tests router-tests computing-tests smoke releases \
 	deployment nightly trial conformance pages-pictures pages-programs \
 	harness explore sim mutants crash chaos chaos-all chaos-programs chaos-packages fuzz example papers
 
@@ -110,6 +110,9 @@ test: packages ## lint, build, and run everything that CI runs
 test-programs: # build only what `make test` runs, on top of the programs
 	$(SWIFT_RELEASE) build --product galaPackageTests
 	$(SWIFT_RELEASE) build --product release-f683285-library
+
+tools: packages # build the tools of the nightly tier and of the benchmarks
+	$(SWIFT_RELEASE) build
 
 # Tests with servers run apart from the CPU-bound ones, so that they do not miss their deadlines.
 SWIFT_TESTS = .build/release/galaPackageTests.xctest --testing-library swift-testing

@@ -24,7 +24,7 @@ class Part:
 
 TRIALS = 'old=${OLD:-$(Tests/Nightly/previous-release.sh)} && make trial NAME=trials OLD="$old"'
 LONG_TESTS = "GALA_LONG_TESTS=1 make test"
-BUILDS = ["make bench-build", "make example"]
+BUILDS = ["make tools", "make bench-build", "make example"]
 PARTS = {
     "trials": Part("all trials with real nodes, but the next two", [TRIALS], [f"{TRIALS} SHORT=1"]),
     "conformance": Part(
