@@ -64,6 +64,9 @@ bench-pages: bench-programs # measure the processor time of public pages with 1,
 bench-lists: bench-programs # measure the support queue and the searches for cases and guests at 2,000 and 20,000
 	Benchmarks/HTTP/lists.py $(OPTIONS)
 
+bench-staff: programs # compare an import and all staff pages with those of the latest release
+	old=$(or $(OLD),$$(Tests/Nightly/previous-release.sh)) && Benchmarks/HTTP/staff.py --old "$$old" $(OPTIONS)
+
 bench-tickets: bench-programs # benchmark ticket sales over HTTP, compared with PostgreSQL if it is installed
 	Benchmarks/HTTP/tickets.py $(OPTIONS)
 
