@@ -7,13 +7,14 @@ EXAMPLES
 """
 import argparse
 import concurrent.futures
+import functools
 import pathlib
 import signal
 import subprocess
 import sys
 import time
 
-from promises import books, homes, libraries, openapi, site, symbols
+from promises import backups, books, homes, libraries, openapi, site, surface, symbols
 from promises.comparison import Comparison
 from promises.folder import Folder, label
 
@@ -105,6 +106,22 @@ def check_backup(folder, programs):
     return replay(folder, folder.restored(programs))
 
 
+def check_follower(folder, programs):
+    with folder.upgraded(programs) as (player, _):
+        for step in filter(books.is_login, folder.steps("stored")):
+            player.play(step)
+        with backups.following(player):
+            histories = [each for each in (player.deployment.directory / "backups").iterdir() if each.is_dir()]
+    breaks = [("galactl backup follow", "histories", "does not continue the stored one")] if len(histories) > 1 else []
+    return report(folder, "follower", breaks), "the continued history"
+
+
+def check_options(folder, programs):
+    recorded = folder.read("options.json.xz")
+    breaks = surface.breaks(recorded, surface.commands(programs))
+    return report(folder, "options", breaks), f"{len(recorded)} commands"
+
+
 def check_openapi(folder, programs):
     recorded = folder.read("openapi.json.xz")
     # The document depends on the settings, so it comes from a node that has the recorded ones.
@@ -114,9 +131,14 @@ def check_openapi(folder, programs):
     return report(folder, "openapi", openapi.breaks(recorded, current)), f"{count} operations"
 
 
+@functools.cache
+def declarations(programs):
+    return symbols.declarations(programs)
+
+
 def check_libraries(folder, programs):
     recorded = folder.read("libraries.json.xz")
-    breaks = libraries.breaks(recorded, symbols.declarations(programs))
+    breaks = libraries.breaks(recorded, declarations(programs))
     return report(folder, "libraries", breaks), f"{sum(map(len, recorded.values()))} declarations"
 
 
@@ -125,10 +147,18 @@ CHECKS = {
     "backup": (check_backup, "restore.jsonl"),
     "libraries": (check_libraries, "libraries.json.xz"),
     "openapi": (check_openapi, "openapi.json.xz"),
+    "options": (check_options, "options.json.xz"),
     "data": (check_data, "start.json"),
+    "follower": (check_follower, "start.json"),
     "books": (check_books, "start.json"),
     "site": (check_site, "tables.json"),
 }
+
+
+def applies(folder, name):
+    """Only a record of additions has a continuous backup, and its books need no backfill."""
+    excluded = "books" if folder.has_additions else "follower"
+    return name != excluded and folder.has(CHECKS[name][1])
 
 
 def passes(folder, name, programs):
@@ -140,6 +170,10 @@ def passes(folder, name, programs):
         broken, result = True, f"failed: {failure}"
     print(f"release {folder.path.name}, {name} ({time.monotonic() - begun:.0f} s): {result}", flush=True)
     return not broken
+
+
+def all_pass(jobs):
+    return False not in [passes(*job) for job in jobs]
 
 
 def main():
@@ -156,13 +190,16 @@ def main():
     if unknown := (set(options.releases) - set(releases)) | (set(names) - set(CHECKS)):
         parser.error(f"unknown: {', '.join(sorted(unknown))}. Releases: {releases}. Checks: {list(CHECKS)}")
     folders = [Folder(HERE / release) for release in options.releases]
-    jobs = [(folder, name, options.programs) for name in names for folder in folders if folder.has(CHECKS[name][1])]
+    jobs = [(folder, name, options.programs) for name in names for folder in folders if applies(folder, name)]
     if not jobs:
         parser.error("these releases have none of these checks")
-    # A restore idles for a minute, so it runs beside the other checks.
+    # A restore idles for a minute, so each runs beside the other checks. So do the checks of a single node, in turn.
+    restores = [[job] for job in jobs if job[1] == "backup"]
+    light = [job for job in jobs if job[0].has_additions and job[1] not in ("backup", "libraries")]
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        restores = [pool.submit(passes, *job) for job in jobs if job[1] == "backup"]
-        results = [passes(*job) for job in jobs if job[1] != "backup"] + [each.result() for each in restores]
+        beside = [pool.submit(all_pass, each) for each in (*restores, light)]
+        results = [all_pass(job for job in jobs if job[1] != "backup" and job not in light)]
+        results += [each.result() for each in beside]
     sys.exit(0 if all(results) else 1)
 
 

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Records a release in a new folder beside this program. It needs Debian's package faketime.
 
-EXAMPLE
+EXAMPLES
   Tests/Releases/record.py $(git rev-parse --short HEAD) --programs .build/release
+  Tests/Releases/record.py $(git rev-parse --short HEAD) --additions
 """
 import argparse
 import os
@@ -18,15 +19,19 @@ from promises import (
     commands,
     contents,
     coverage,
+    dinners,
     pending,
     starting,
+    surface,
     symbols,
     tables,
     tolerances,
     topics,
+    treasury,
     unfinished,
 )
 from promises.accounts import PASSWORD
+from promises.actor import read_clock
 from promises.comparison import Comparison, Expectations
 from promises.contents import play_all
 from promises.deployment import deployed
@@ -34,7 +39,7 @@ from promises.folder import Folder, label
 from promises.player import Player
 from promises.story import Story
 
-from harness import Failed, say  # isort: skip (`promises` puts it on the path)
+from harness import Failed, say, write_json  # isort: skip (`promises` puts it on the path)
 
 HERE = pathlib.Path(__file__).resolve().parent
 # Cluster time never goes back. So on every day before this one, the stored data is as old as it was at the kill.
@@ -44,15 +49,21 @@ ADMIN = {"admin.username": "admin", "admin.password": PASSWORD}
 OPERATOR_FILES = ("accounts.json", "token-keys.json")
 DIRECTIONS = ("form", "omit", "succeeds", "reread", "repeat")
 LAG_SECONDS = 5
+ADDED_USERS = ("tess", "dora")
 
 
-def begin(deployment):
-    """Bootstraps the cluster with clocks in the future, and without TLS: certificates would have expired by then."""
+def prepare(deployment):
+    """Creates the operator and the backups' key. Returns a player."""
     options = ["--directory", ".", "--credentials", "admin.json", "--cluster-id", "promises"]
     deployment.cluster.run_program("gala", "create-admin", *options, environment={"GALA_ADMIN_PASSWORD": PASSWORD})
     (deployment.directory / backups.KEY_FILE).touch(0o600)
     (deployment.directory / backups.KEY_FILE).write_text(backups.KEY + "\n")
-    player = Player(deployment, {**ADMIN, "run": contents.RUN})
+    return Player(deployment, {**ADMIN, "run": contents.RUN})
+
+
+def begin(deployment):
+    """Bootstraps the cluster with clocks in the future, and without TLS: certificates would have expired by then."""
+    player = prepare(deployment)
     deployment.define(starting.nodes(has_tls=False))
     deployment.restart_sandbox("--smtp", "${unused}")
     for clock, story in ((WEEK_BEFORE, unfinished.week_before()), (BEGINNING, unfinished.week_later())):
@@ -112,10 +123,50 @@ def make_data(folder, programs):
         deployment.sandbox.kill()
         pack(deployment.directory, folder.path / "data.tar.xz", "node1", "node2", "node3", "gateway")
         pack(deployment.directory, folder.path / "backup.tar.xz", "backups", backups.KEY_FILE)
+    save_start(folder, player, nodes=starting.nodes())
+
+
+def make_added_data(folder, programs):
+    """Stores the added topics on one node. The books are in the full backup, and the rest in its checkpoints."""
+    nodes = starting.single_node()
+    with deployed(programs, nodes) as deployment:
+        player = prepare(deployment)
+        operator = Story()
+        operator.steps = contents.log_ins(())
+        deployment.start("--bootstrap", clock=BEGINNING)
+        play_all(player, operator)
+        deployment.cluster.stop()
+        deployment.start()
+        # Tokens follow the host's clock.
+        play_all(player, operator)
+        folder.save("openapi.json.xz", deployment.send(1, "GET", "/openapi.json").expect().json)
+        repeated = play_all(player, topics.story_of(treasury))
+        # A clean stop writes the tables to files; what comes later is only in the log.
+        deployment.cluster.stop()
+        deployment.start()
+        for name in ("backups", "settings"):
+            (deployment.directory / name).mkdir()
+        write_json(deployment.directory / "settings/node.json", {"cluster": {"id": "promises"}})
+        later, last = topics.story_of(dinners), Story()
+        treasury.undo_mistake(later)
+        read_clock(last)
+        with backups.following(player, "--settings", "settings"):
+            repeated += play_all(player, later)
+        play_all(player, last)
+        deployment.cluster.kill()
+        deployment.sandbox.kill()
+        repeated.sort(key=lambda step: "restored" not in step)
+        folder.write("stored", [*contents.log_ins(ADDED_USERS), *repeated])
+        pack(deployment.directory, folder.path / "data.tar.xz", "node1", "gateway")
+        pack(deployment.directory, folder.path / "backup.tar.xz", "backups", backups.KEY_FILE)
+    save_start(folder, player, nodes=nodes, additions=True)
+
+
+def save_start(folder, player, **start):
     saved = {name: value for name, value in player.variables.items() if name.startswith("saved.")}
-    # `now` was last read for the timers, after the backup.
+    # `now` was last read after the backup.
     restore = {"nodes": starting.restore_target(), "clock": player.variables["now"][:19].replace("T", " ")}
-    folder.save("start.json", {"nodes": starting.nodes(), "restore": restore, "variables": ADMIN | saved})
+    folder.save("start.json", {**start, "restore": restore, "variables": ADMIN | saved})
 
 
 def pack(directory, file, *names):
@@ -166,16 +217,27 @@ def expect(folder, first, second):
         folder.write(part, parts[part])
 
 
-def record(folder, programs):
-    folder.save("libraries.json.xz", symbols.declarations(programs))
-    say("storing data")
-    make_data(folder, programs)
-    folder.write("routes", topics.routes())
-    folder.write("commands", topics.command_lines())
-    folder.write("restore", backups.steps())
+def record_responses(folder, programs):
     for session in (folder.upgraded, folder.restored):
         say(f"recording the responses of the {session.__name__} cluster")
         expect(folder, *play_twice(session, programs))
+
+
+def record_additions(folder, programs):
+    make_added_data(folder, programs)
+    folder.write("pending", topics.resumed())
+    folder.write("routes", topics.added_routes())
+    folder.write("commands", backups.history_commands())
+    folder.write("restore", backups.steps("backups", contents.log_ins(ADDED_USERS)))
+    record_responses(folder, programs)
+
+
+def record_everything(folder, programs):
+    make_data(folder, programs)
+    folder.write("routes", topics.routes())
+    folder.write("commands", topics.command_lines())
+    folder.write("restore", backups.steps("backups/incremental", contents.log_ins()))
+    record_responses(folder, programs)
     if missing := coverage.missing(folder, programs):
         raise Failed("no step has these, or none succeeds:\n  " + "\n  ".join(missing))
     say(f"tables without rows: {[name for name, rows in folder.read('tables.json').items() if not rows]}")
@@ -188,13 +250,17 @@ def main():
     parser.add_argument("name", help="the release's commit or tag")
     usual = HERE.parents[1] / ".build/release"
     parser.add_argument("--programs", default=usual, help="the release's build directory (default: %(default)s)")
+    parser.add_argument("--additions", action="store_true", help="only the topics that no earlier record has")
     options = parser.parse_args()
     folder = Folder(HERE / options.name)
     if folder.path.exists():
         sys.exit(f"{folder.path} is there already; nothing was recorded")
     folder.path.mkdir()
     try:
-        record(folder, options.programs)
+        folder.save("libraries.json.xz", symbols.declarations(options.programs))
+        folder.save("options.json.xz", surface.commands(options.programs))
+        say("storing data")
+        (record_additions if options.additions else record_everything)(folder, options.programs)
     except (OSError, Failed) as failure:
         shutil.rmtree(folder.path)
         sys.exit(f"nothing was recorded: {failure}")

@@ -16,11 +16,11 @@ def steps(story):
     root.reads(SETTING, "/v1/config/history?name=reports.keepDays")
 
 
-def finalize(story):
+def finalize(story, nodes=(1, 2, 3)):
     """Raises the cluster to the level of the current programs, so that later steps write the current formats."""
     root = Actor(story, "root")
     root("the upgrade is finalized", "POST /v1/cluster/upgrade/finalize", until={"status": 204})
-    for node in (1, 2, 3):
+    for node in nodes:
         root.waits("each node knows", "/v1/cluster", {"/upgrade": None}, node=node, omit=["/body"])
 
 

@@ -1,11 +1,17 @@
-"""Steps that make an encrypted incremental backup, and that restore it."""
-from . import contents
-from .actor import Actor
+"""Makes encrypted backups, incremental or continuous, and lists the steps that restore them."""
+import contextlib
+import json
+
+from harness import Failed, wait_for
+
+from . import texts
+from .actor import BY_FORM, Actor
 from .commands import CONNECTION
 from .story import Story
 
 KEY_FILE = "backup.key"
 KEY = b"a key of 32 bytes for tests only".hex()
+HISTORY = f"backups --key-file {KEY_FILE}"
 
 
 def create(name, *options):
@@ -14,16 +20,47 @@ def create(name, *options):
     return story
 
 
-def steps():
+def latest_checkpoint(deployment):
+    """Returns the timestamp that the continuous backup can restore; 0 if there is none."""
+    ended = deployment.cluster.run_program("galactl", *f"backup verify {HISTORY} --output json".split(), code=None)
+    return 0 if ended.code else int(json.loads(ended.stdout)["timestamp"])
+
+
+@contextlib.contextmanager
+def following(player, *options):
+    """Runs a follower. Yields once it has made the backup reach further. Its last checkpoint follows the block."""
+    deployment = player.deployment
+    before = latest_checkpoint(deployment)
+    line = texts.filled(f"backup follow {HISTORY} --interval 1 {CONNECTION}", player.variables)
+    log = deployment.directory / "follower.log"
+    with deployment.host.spawn([deployment.cluster.programs / "galactl", *line.split(), *options], log=log) as follower:
+        wait_for(lambda: follower.poll() is not None or latest_checkpoint(deployment) > before, "a checkpoint")
+        yield
+    if follower.returncode or latest_checkpoint(deployment) <= before:
+        raise Failed(f"the follower exited with {follower.returncode}:\n{log.read_text()}")
+
+
+def history_commands():
+    """The steps of commands.jsonl for a continuous backup. Its times are compared by form: they are not the clock's."""
+    story = Story()
+    story.run("its periods", "galactl backup list backups --output json", **BY_FORM)
+    story.run("its settings", f"galactl backup restore-settings {HISTORY} --to recovered")
+    story.run("it is off for good", "galactl backup unfollow " + CONNECTION)
+    sums = ["/body/counts", "/body/currencies", "/body/at"]
+    story.run("the accounts add up", "galactl verify " + CONNECTION, form=sums)
+    return story.steps
+
+
+def steps(location, log_ins):
     """The steps of restore.jsonl."""
     story = Story()
-    chain = f"backups/incremental --key-file {KEY_FILE}"
-    story.run("the chain is whole", f"galactl backup verify {chain} --output json")
-    story.run("it needs its key", "galactl backup verify backups/incremental", fails=True)
+    chain = f"{location} --key-file {KEY_FILE}"
+    story.run("the chain is whole", f"galactl backup verify {chain} --output json", form=["/body/bytes"])
+    story.run("it needs its key", "galactl backup verify " + location, fails=True)
     story.log_in("root", "${admin.username}", "${admin.password}")
-    story.run("it is restored", f"galactl backup restore {chain} {CONNECTION}")
+    story.run("it is restored", f"galactl backup restore {chain} {CONNECTION}", form=["/body/bytes"])
     Actor(story).waits("the node is ready", "/readyz", {"status": 200})
-    story.steps += contents.log_ins()
+    story.steps += log_ins
     story.run("the accounts add up", "galactl verify " + CONNECTION, form=["/body/counts"])
     Actor(story, "root")("effects are held", "GET /v1/config/effects")
     return story.steps

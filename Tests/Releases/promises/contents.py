@@ -239,10 +239,10 @@ def single(request):
     return told.steps[0]
 
 
-def log_ins():
-    """Steps by which everybody logs in with the password that he has had."""
+def log_ins(people=PEOPLE + ACTORS):
+    """Steps by which everybody logs in with the password that they have had."""
     told = Story()
     told.log_in("root", "${admin.username}", "${admin.password}")
-    for who in PEOPLE + ACTORS:
+    for who in people:
         told.log_in(who, f"{who}-{RUN}", PASSWORDS.get(who, accounts.PASSWORD))
     return told.steps

@@ -1,13 +1,8 @@
 """Looks whether a record leaves out anything that the release offers."""
-import json
-import pathlib
 import re
-import subprocess
 
-from . import openapi, texts
+from . import openapi, surface, texts
 
-# Each has it, and nothing follows from it.
-COMMON = {"--help", "-h", "--version", "--generate-completion-script"}
 # Operations that need no successful step of their own.
 EXEMPT = {
     # Reached through galactl.
@@ -54,22 +49,10 @@ def options(folder, programs):
     # What starts the nodes counts, too.
     lines += [["gala", *node["arguments"]] for node in folder.start["nodes"].values()]
     lines.append(["gala", "--restore"])
-    for program in ("gala", "galactl"):
-        help_text = subprocess.check_output([pathlib.Path(programs) / program, "--experimental-dump-help"])
-        yield from of_command(json.loads(help_text)["command"], [program], lines)
-
-
-def of_command(command, words, lines):
-    """The options of a command, and of those below it, that no line has. `serve` need not be named."""
-    named = {word for word in words[1:] if word != "serve"}
-    lines = [line for line in lines if line[0] == words[0] and named <= set(line)]
-    if not lines:
-        yield " ".join(words)
-    for argument in command.get("arguments", []):
-        names = {("--" if name["kind"] == "long" else "-") + name["name"] for name in argument.get("names", [])}
-        is_public = argument["shouldDisplay"] and names and not names & COMMON
-        if is_public and not any(names & set(line) for line in lines):
-            yield " ".join([*words, *sorted(names)])
-    for below in command.get("subcommands", []):
-        if below["commandName"] != "help":
-            yield from of_command(below, [*words, below["commandName"]], lines)
+    for command, spellings in surface.commands(programs).items():
+        # `serve` need not be named.
+        program, *named = (word for word in command.split() if word != "serve")
+        own = [set(line) for line in lines if line[0] == program and set(named) <= set(line)]
+        if not own:
+            yield command
+        yield from (" ".join([command, *names]) for names in spellings if all(line.isdisjoint(names) for line in own))

@@ -19,6 +19,11 @@ class Folder:
     def start(self):
         return self.read("start.json")
 
+    @property
+    def has_additions(self):
+        """Whether it records only what earlier releases lack, on one node."""
+        return self.start.get("additions", False)
+
     def has(self, name):
         return (self.path / name).exists()
 

@@ -49,7 +49,7 @@ SETTINGS = {
     "webhooks.privateAddresses": "allow",
     "gateway.url": "http://${sandbox}",
     "gateway.secrets": "gateway.json",
-    "gateway.currencies": "USD,EUR",
+    "gateway.currencies": "USD,EUR,GBP",
     # The maximum, so that a slow machine does not turn a 201 into a 202.
     "gateway.answerSeconds": 20,
     "gateway.cardPage": "http://${sandbox}/card",
@@ -94,7 +94,12 @@ def nodes(has_tls=True):
 
 def restore_target():
     """A single node of another cluster, with other partitions."""
-    values = settings("1", (*HTTP_TLS, *PEER_TLS, "cluster.peers")) | {"cluster.id": "restored", "store.partitions": 2}
+    return single_node("restored", partitions=2)
+
+
+def single_node(cluster="promises", partitions=4):
+    values = settings("1", (*HTTP_TLS, *PEER_TLS, "cluster.peers"))
+    values |= {"cluster.id": cluster, "store.partitions": partitions}
     arguments = [argument.replace("http2", "http1") for argument in sandbox.DEFINITION["arguments"]]
     return {
         "1": {"arguments": ["serve", *options(values)], "scheme": "http"},

@@ -5,6 +5,7 @@ from . import (
     charities,
     commands,
     debts,
+    dinners,
     dispatch,
     donors,
     guests,
@@ -18,12 +19,15 @@ from . import (
     store,
     support,
     tickets,
+    treasury,
 )
 from .story import Story
 
 # The full backup and the split come between these two.
 EARLIER = (accounts, money, payments, tickets, notifications, store)
 LATER = (charities, guests, donors, meetings, support, dispatch, reports, security, debts, administration)
+# What `record.py --additions` records. They need none of the others.
+ADDED = (treasury, dinners)
 
 
 def story_of(*topics):
@@ -31,6 +35,19 @@ def story_of(*topics):
     for topic in topics:
         topic.steps(story)
     return story
+
+
+def resumed():
+    story = Story()
+    for topic in ADDED:
+        topic.resume(story)
+    return story.steps
+
+
+def added_routes():
+    story = Story()
+    administration.finalize(story, nodes=[1])
+    return story.steps + story_of(*ADDED).steps
 
 
 def routes():

@@ -1,0 +1,157 @@
+"""Steps for a British charity's books: donor records, imports, receipts, Gift Aid, deposits and a closed month.
+
+They create the users of dinners.py too: tess is the treasurer, and dora a donor.
+"""
+from .actor import Actor
+from .money import gift
+from .payments import DONATE, card
+
+TRUST = "/v1/organizations/${saved.trust}"
+AID = TRUST + "/gift-aid"
+# Only the closed month is read: later releases book further movements in an open one.
+NOVEMBER = "?from=2079-11-01&to=2079-11-30"
+HOME = {"firstName": "Margaret", "lastName": "Okafor", "street": "2 Hill", "town": "Bath", "postalCode": "BA1 1AA"}
+HEADER = "Transaction ID,Name,Email,Amount,Date,Status,Refund Amount"
+ZOE = "TX-000001,Zoë Roth,zoe@example.org,50.00,2079-12-03,Paid,"
+IVO = "TX-000002,Ivo Berg,ivo@example.org,80.00,2079-12-04,Paid,30.00"
+# Later releases suggest further pairs.
+PROFILE = {"omit": ["/body/duplicates"]}
+# The gateway reports a fee in its own time.
+GIFTS = {"omit": ["/body/items/*/fee", "/body/items/*/gatewayId"]}
+
+
+def steps(story):
+    tess, dora = Actor(story, "tess"), Actor(story, "dora")
+    for user in (tess, dora):
+        user.signs_up()
+        user.gets_link("link", "/confirm-email")
+        user("the address is confirmed", "POST /v1/users/me/email/confirm", {"token": "${link}"})
+    charity(tess, "saved.trust", "Otter Valley Trust")
+    tess("tax receipts", f"PUT {TRUST}/receipt-settings", {"country": "GB", "legalText": "Thank you."})
+    cause = {"name": "Roof", "currency": "GBP", "organizationId": "${saved.trust}"}
+    tess("its cause", "POST /v1/events", cause, save="saved.roof")
+    donors(tess)
+    receipts(tess)
+    month_end(tess)
+    gift_aid(tess, dora)
+    imports(tess)
+    tess.reads(TRUST + "/receipt-settings", TRUST + "/receipts", TRUST + "/donors", TRUST + "/donors?prefix=true&q=oka")
+    tess.reads(TRUST + "/gifts", TRUST + "/gifts?prefix=true&q=berg", **GIFTS)
+
+
+def charity(owner, variable, name):
+    path = f"/v1/organizations/${{{variable}}}"
+    owner("a charity", "POST /v1/organizations", {"name": name}, save=variable)
+    Actor(owner.story, "root")("it is approved", f"POST {path}/approve")
+    owner("its profile", f"PUT {path}/profile", {
+        "slug": variable.removeprefix("saved.") + "-${run}", "address": "1 Mill Lane\nBath", "country": "GB",
+        "registrationNumber": "1234567", "timeZone": "Europe/London", "currency": "GBP", "color": "#163f4b",
+    })
+    owner.reads(path + "/profile")
+
+
+def cheque(tess, name, amount, date, **donor):
+    """Keeps the gift in `saved.NAME`, its donor in `saved.NAMEDonor`, and its receipt in `saved.NAMEReceipt`."""
+    body = {"eventId": "${saved.roof}", "amount": amount, "date": date, "method": "cheque", "reference": name, **donor}
+    tess("a cheque", f"POST {TRUST}/offline-gifts", body, name, save="saved." + name,
+         keep={f"saved.{name}Donor": "/contactId"})
+    # A job would number the receipts in any order.
+    tess("its receipt", f"GET {TRUST}/gifts/${{saved.{name}}}/receipt", keep={f"saved.{name}Receipt": "/number"})
+
+
+def donors(tess):
+    margaret = {"name": "Margaret Okafor", "firstName": "Margaret", "lastName": "Okafor", "email": "m@example.org"}
+    cheque(tess, "first", 20000, "2079-11-05", donor=margaret)
+    cheque(tess, "second", 4000, "2079-11-12", donor={"name": "Peggy Hale", "address": "2 Hill\nBath"})
+    cheque(tess, "third", 75000, "2079-11-20", donor={"name": "Sample Tools Ltd", "company": True})
+    donor = TRUST + "/donors/${saved.firstDonor}"
+    tess("a donor is corrected", "PATCH " + donor, {"address": "2 Hill\nBath BA1 1AA", "allowContact": True}, **PROFILE)
+    tess("two records are one person", f"POST {donor}/merge", {"donorId": "${saved.secondDonor}"}, **PROFILE)
+    tess.reads(donor + "/profile", **PROFILE)
+    tess.reads(TRUST + "/donors/${saved.secondDonor}", TRUST + "/offline-gifts/${saved.third}")
+
+
+def receipts(tess):
+    receipt = TRUST + "/receipts/${saved.thirdReceipt}"
+    correction = {"name": "Sample Tools Limited", "address": "9 Quay\nBristol", "company": True}
+    tess("a receipt is corrected", f"POST {receipt}/replace", correction, "replace")
+    tess("one is mailed", f"POST {TRUST}/receipts/${{saved.firstReceipt}}/resend", None, "resend")
+    tess.story.receives("it arrives", "mail", to="m@example.org", contains=["Otter Valley Trust"])
+    tess.reads(receipt, receipt + "/paper", TRUST + "/gifts/${saved.third}/receipt")
+
+
+def month_end(tess):
+    tess("account codes", f"PUT {TRUST}/account-codes", {"bank": "1200", "gifts": "4000"})
+    deposit = {"date": "2079-11-25", "reference": "Slip 7", "giftIds": ["${saved.first}", "${saved.third}"]}
+    tess("a deposit", f"POST {TRUST}/deposits", deposit, "deposit", save="saved.deposit")
+    tess("the month is closed", f"POST {TRUST}/closed-months", {"month": "2079-11"})
+    tess.reads(*(f"{TRUST}/{part}" for part in ("account-codes", "closed-months", "deposits", "undeposited-gifts")))
+    tess.reads(TRUST + "/deposits/${saved.deposit}")
+    closed_month(tess)
+
+
+def closed_month(tess):
+    tess.reads(*(f"{TRUST}/books{suffix}{NOVEMBER}" for suffix in ("", ".csv", ".journal")))
+
+
+def gift_aid(tess, dora):
+    written = {"donorId": "${saved.firstDonor}", "details": HOME, "madeOn": "2079-11-01", "from": "2079-04-06"}
+    tess("a written declaration", f"POST {AID}/declarations", written, "declaration", save="saved.declaration")
+    declaration = AID + "/declarations/${saved.declaration}"
+    tess("the donor has moved", f"PUT {declaration}/details", {**HOME, "street": "4 Vale"})
+    declared = {
+        "taxReceipt": {**HOME, "firstName": "Dora", "lastName": "Dunn", "street": "7 Brook", "postalCode": "BA2 2BB"},
+        "giftAid": {"eventId": "${saved.roof}", "covers": "all"},
+    }
+    dora("a gift with a declaration", DONATE, gift(6000, "${saved.roof}", "GBP", source=card("tok_ok"), **declared),
+         "declared", keep={"online": "/transactions/0/id"})
+    tess("its receipt", f"GET {TRUST}/gifts/${{online}}/receipt")
+    dora.waits("it is recorded", "/v1/users/me/gift-aid-declarations", {"/items/0/id": True})
+    tess("a collection is excluded", f"PUT {AID}/exclusions/${{saved.second}}")
+    tess("a claim", f"POST {AID}/claims", {}, "claim", save="saved.claim")
+    claim = AID + "/claims/${saved.claim}"
+    tess.reads(declaration, AID + "/declarations", AID + "/exclusions", AID + "/claims", claim, claim + "/schedule.csv")
+    dora.reads("/v1/users/me/gift-aid-declarations")
+
+
+def upload(tess, name, variable, *rows):
+    tess(name, f"POST {TRUST}/imports?eventId=${{saved.roof}}", "\n".join([HEADER, *rows, ""]),
+         headers={"Content-Type": "text/csv"}, save=variable)
+
+
+def finish(tess, variable, verb="confirm", status="done"):
+    one = f"/v1/imports/${{{variable}}}"
+    tess(verb, f"POST {one}/{verb}")
+    tess.waits("it is " + status, one, {"/status": status})
+
+
+def imports(tess):
+    upload(tess, "an export", "saved.import", ZOE, IVO, "TX-000003,Al Noor,al@example.org,9.00,2079-12-05,Failed,")
+    finish(tess, "saved.import")
+    upload(tess, "the wrong file", "saved.mistake", "TX-000004,Kit Marsh,kit@example.org,10.00,2079-12-06,Paid,")
+    finish(tess, "saved.mistake")
+    upload(tess, "one stays a preview", "saved.preview", "TX-000005,Una Lind,una@example.org,12.50,2079-12-07,Paid,",
+           "TX-000006,Una Lind,una@example.org,-2.50,2079-12-08,Refunded,")
+    tess.reads("/v1/imports/${saved.import}", "/v1/imports/${saved.preview}/rows", TRUST + "/imports")
+
+
+def undo_mistake(story):
+    """Deletes rows, for a checkpoint."""
+    finish(Actor(story, "tess"), "saved.mistake", "undo", "undone")
+
+
+def resume(story):
+    """Continues the stored books."""
+    tess = Actor(story, "tess")
+    finish(tess, "saved.preview")
+    upload(tess, "a later export corrects an amount", "later", ZOE.replace("50.00", "55.00"), IVO)
+    finish(tess, "later")
+    tess("the corrected gift", f"GET {TRUST}/gifts?prefix=true&q=roth", **GIFTS)
+    finish(tess, "saved.import", "undo", "undone")
+    cheque(tess, "late", 1500, "2079-11-28", contactId="${saved.firstDonor}")
+    closed_month(tess)
+    tess("the excluded gift may be claimed", f"DELETE {AID}/exclusions/${{saved.second}}")
+    tess("no gift is claimed twice", f"GET {AID}/next-claim")
+    tess("the merge is undone", f"POST {TRUST}/donors/${{saved.firstDonor}}/separate",
+         {"donorId": "${saved.secondDonor}"}, **PROFILE)
+    tess("what remains", f"GET {TRUST}/gifts", **GIFTS)
