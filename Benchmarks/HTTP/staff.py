@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Compares two builds: the processor time of an import, and of every page that staff reach by links.
 
-Each build runs one node with the same data: imported gifts, ticket holders and support cases. One user, who is an owner,
-an agent and an admin, follows all links. Each kind of page is then requested from both nodes in turn. The table shows the
-median of the rounds, for the pages that slowed most. The import's time includes its jobs.
+Each build runs one node with the same data: imported gifts, ticket holders and support cases. One user, who is an
+owner, an agent and an admin, follows all links. Each kind of page is then requested from both nodes in turn. The table
+shows the median of the rounds, for the pages that slowed most. The import's time includes its jobs.
 
 Exit codes: 0, measured; 2, the measurement could not run.
 """

@@ -1,9 +1,10 @@
 #!/bin/sh
-# Builds gala and galactl of the latest release in Tests/Releases, unless they exist, and prints their directory.
+# Usage: previous-release.sh [RELEASE]
+# Builds gala and galactl of a release, unless they exist, and prints their directory. The default is the latest one.
 set -eu
 cd "$(dirname "$0")/../.."
 
-release=$(ls Tests/Releases | grep -xE '[0-9a-f]{7}' | xargs git rev-list --no-walk | head -n 1 | cut -c1-7)
+release=${1:-$(ls Tests/Releases | grep -xE '[0-9a-f]{7,}' | xargs git rev-list --no-walk | head -n 1 | cut -c1-7)}
 [ -n "$release" ] || { echo "The releases are not in this clone: run git fetch --unshallow" >&2; exit 1; }
 clone=$PWD/.build/releases/$release
 if [ ! -x "$clone/.build/release/gala" ] || [ ! -x "$clone/.build/release/galactl" ]; then

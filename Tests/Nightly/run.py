@@ -22,7 +22,8 @@ class Part:
     short: list[str]
 
 
-TRIALS = 'old=${OLD:-$(Tests/Nightly/previous-release.sh)} && make trial NAME=trials OLD="$old"'
+# The upgrade trial starts from the latest release with an earlier feature level.
+TRIALS = 'old=${OLD:-$(Tests/Nightly/previous-release.sh a32339c)} && make trial NAME=trials OLD="$old"'
 LONG_TESTS = "GALA_LONG_TESTS=1 make test"
 BUILDS = ["make tools", "make bench-build", "make example"]
 PARTS = {

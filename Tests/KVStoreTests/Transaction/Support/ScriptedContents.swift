@@ -1,8 +1,7 @@
 import Raft
 
-@testable import KVStoreHarness
-
 @testable public import KVStore
+@testable import KVStoreHarness
 
 /// The applied state that a participant sees, controlled by the test.
 struct ScriptedContents: PartitionContents {
