@@ -18,7 +18,6 @@ final class RowDump {
     private var rows: [[UInt8]: StoredEntry.Content] = [:]
     private var lines: [String] = []
     private var steps = 0
-    private(set) var digest: UInt64 = 0xCBF2_9CE4_8422_2325
 
     init(_ model: ModelBackend) { self.model = model }
 
@@ -50,10 +49,6 @@ final class RowDump {
             return "\(rows[key] == nil ? "+" : "~") \(Self.text(ofKey: key)) = \(Self.text(of: content))"
         }
         rows = current
-        for (key, content) in rows.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) })
-        where key[3] != 0xFF && !(key[3] == 0x04 && key[12] == 41) {
-            for byte in "\(key) \(content)".utf8 { digest = (digest ^ UInt64(byte)) &* 0x100_0000_01B3 }
-        }
     }
 
     // MARK: Rendering

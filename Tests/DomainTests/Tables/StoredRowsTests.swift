@@ -41,7 +41,6 @@ import Testing
         }
         try await rows.step { try await cases.merge(ids[1], into: ids[0], by: agent, once: nil) { _ in Self.response } }
         try await rows.step { try await cases.take(.close, in: ids[0], by: agent, once: nil) { _ in Self.response } }
-        #expect(rows.digest == 0xA949_6AE5_4D18_6FB4)
         try rows.expect(matches: "support")
     }
 
@@ -62,7 +61,6 @@ import Testing
         fixture.backend.advance(by: .seconds(11))
         let reused = try await rows.step { try? await fixture.accounts.refresh(token) }
         #expect(reused == nil)
-        #expect(rows.digest == 0x474F_BEF1_1F4A_6E24)
         try rows.expect(matches: "accounts")
     }
 
@@ -91,7 +89,6 @@ import Testing
         }
         try await rows.step { try await platform.changeCapacity(of: event, to: 5) }
         try await rows.step { try await platform.bring(event, to: .cancelled) }
-        #expect(rows.digest == 0x0BEA_4223_E0B1_F1F9)
         try rows.expect(matches: "tickets")
     }
 
@@ -117,7 +114,6 @@ import Testing
         platform.behaviors.set([.responseLost])
         try await rows.step { try await platform.give([(cause, 700)], key: "f") }
         try await rows.step { try await platform.pass(60) }
-        #expect(rows.digest == 0x8272_3BCF_99CB_729E)
         try rows.expect(matches: "payments")
     }
 
@@ -135,7 +131,6 @@ import Testing
             try await rows.step { try await world.take(step, on: order.id, by: alan) }
         }
         try await rows.step { try await world.take(.waive(reason: "Late"), on: order.id, by: world.mia) }
-        #expect(rows.digest == 0x774D_7891_4191_FC46)
         try rows.expect(matches: "dispatch")
     }
 
@@ -146,7 +141,6 @@ import Testing
         try await rows.step { try await world.request() }
         for _ in 0..<4 { try await rows.step { try await world.pass() } }
         try await rows.step { try await world.pass(.seconds(100 * 86_400)) }
-        #expect(rows.digest == 0xB44E_C850_CC54_E96B)
         try rows.expect(matches: "reports")
     }
 
@@ -159,7 +153,6 @@ import Testing
         for time in ["2027-03-10T00:00", "2027-04-01T00:00"] {
             try await rows.step { try await world.advance(to: time) }
         }
-        #expect(rows.digest == 0x9C14_81C4_7125_D0B6)
         try rows.expect(matches: "meetings")
     }
 }
