@@ -57,7 +57,7 @@ import Testing
 
     @Test func aWorkbookThatLibreOfficeSavedGivesTheGiftsOfItsCSVFile() async throws {
         try await DonorWorld.run { world in
-            let path = "../../../EndToEnd/Imports/gifts"
+            let path = "../../../../EndToEnd/Imports/gifts"
             let expected = try await rows(world.upload(DonorWorld.sampleExport(path + ".csv")), world)
             #expect(expected?.count == 5)
             #expect(try await rows(world.upload(DonorWorld.sampleExport(path + ".xlsx")), world) == expected)
