@@ -222,10 +222,15 @@ final class World {
         let lastFault = machines.compactMap { $0.process?.diskIdleTime }.reduce(scheduler.now, max)
         let end = lastFault + bound
         var cleanupBegan: MonotonicTime?
+        var change = nodes.topology?.change
         while violation == nil, scheduler.now < end {
             restoreBackgroundPace()
             scheduler.run(until: scheduler.now + .milliseconds(100)) { violation != nil }
             guard workloads.allSatisfy({ $0.isFinished }) else { continue }
+            if hasServices, change != nodes.topology?.change {
+                // Each split or merge makes the services follow their homes anew, which overlaps if changes are close.
+                (change, cleanupBegan) = (nodes.topology?.change, nil)
+            }
             let since = scheduler.now < lastFault ? scheduler.now : cleanupBegan ?? scheduler.now
             cleanupBegan = since
             if let left = leftBehind {
