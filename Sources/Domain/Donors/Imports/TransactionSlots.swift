@@ -9,8 +9,9 @@ internal import DomainCore
 ///     gift     January    (undone)    March
 ///     booked   2          1           1
 ///
-/// A slot that has a successor counts one more than its gift, and so outlives it. Slot 0 therefore tells whether there
-/// are others, and a row whose id is new or has one gift of the row's day reads no further.
+/// `booked` is a reference count: one for the slot's gift, and one if a later slot exists. So undoing a gift leaves no
+/// gap, and slot 0 indicates whether there are others. A row with a new id, or with the day of its id's only gift, reads
+/// only that slot.
 struct TransactionSlots {
     /// An id with more gifts is no id. Its further rows are recognized by their position or their content.
     static let maxCount = 512
