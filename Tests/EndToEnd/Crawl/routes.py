@@ -41,7 +41,8 @@ def role_of(route):
         return "admin"
     if ORGANIZERS.match(route):
         return "organizer"
-    if route.startswith("/guest/"):
+    # An account has all its tickets on one page, so only a guest is led to a single one, and to its paddle.
+    if route.startswith(("/guest/", "/promisers/")) or route == "/tickets/*":
         return "guest"
     if route.startswith("/associate"):
         return "helper"
