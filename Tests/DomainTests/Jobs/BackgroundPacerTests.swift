@@ -46,7 +46,7 @@ import Testing
         let ends = try steps(workers: 4, slow: 1..<15).joined()
         let counts = [0.0..<1, 5..<15, 25..<26].map { period in ends.count { period.contains($0) } }
         #expect(counts[0] > 350 && counts[2] > 350)
-        #expect((90...110).contains(counts[1]))
+        #expect((35...45).contains(counts[1]))
     }
 
     @Test func noWorkerStarvesUnderLastingLoad() throws {
@@ -106,7 +106,7 @@ import Testing
         services.pacer = time.pacer { throw TransactionError.overloaded }
         let handlers = JobHandlers([yields ? handler.yieldingToRequests() : handler])
         let workers = JobWorkers(services, handlers, .init { try await time.sleep($0) })
-        let elapsed = try time.run(within: .seconds(90)) { [services] in
+        let elapsed = try time.run(within: .seconds(120)) { [services] in
             _ = try await services.database.transact { txn in
                 for number in 1...300 as ClosedRange<UInt64> {
                     try txn.schedule(JobTests.ExternalCall(number), at: Home(UInt8(number % 12)), due: services.now)

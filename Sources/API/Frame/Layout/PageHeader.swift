@@ -37,8 +37,11 @@ final class PageHeaders: Sendable {
         teams = FallbackCache(platform.services) { try await Self.teams(of: $0, platform) }
     }
 
-    /// - Parameter mayRead: False during an outage, when a read would only delay the page. The last values are used.
-    func header(for caller: Caller?, on site: SiteIdentity, mayRead: Bool) async -> PageHeader {
+    /// - Parameter isAvailable: Returns false during an outage, when a read would only delay the page. The last values are
+    ///   used then. It is costly, and not called if nothing has to be read.
+    func header(for caller: Caller?, on site: SiteIdentity, isAvailable: () async -> Bool) async -> PageHeader {
+        let needsRead = caller?.user != nil ? true : await !helpers.isFresh(0)
+        let mayRead = needsRead ? await isAvailable() : false
         async let offersHelpers = Self.value(of: 0, in: helpers, mayRead: mayRead)
         var found = Teams()
         if let user = caller?.user, let known = await Self.value(of: user, in: teams, mayRead: mayRead) {

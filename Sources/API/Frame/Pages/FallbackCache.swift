@@ -84,6 +84,9 @@ package actor FallbackCache<Key: Hashable & Sendable, Value: Sendable> {
         store(Entry(value: value, at: readAt, readAt: .now), Slot(key: key))
     }
 
+    /// Returns whether ``value(of:)`` would return the cached value without a read.
+    func isFresh(_ key: Key) -> Bool { entries[Slot(key: key)].map { .now - $0.readAt < freshFor } ?? false }
+
     /// Returns the cached value, however old, without a read.
     func lastValue(of key: Key) -> Value? { entries[Slot(key: key)]?.value }
 

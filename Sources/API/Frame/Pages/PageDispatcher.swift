@@ -50,6 +50,7 @@ package struct PageDispatcher: Sendable {
         self.platform = platform
         self.hasSite = hasSite
         pageHeaders = hasSite ? platform.map(PageHeaders.init) : nil
+        if hasSite { PageTemplates.warmUp }
     }
 
     // MARK: Pages
@@ -321,9 +322,10 @@ package struct PageDispatcher: Sendable {
         if let platform {
             let context = MenuContext(platform: platform, actor: try? call.actor(), site: scope.site, scope: scope)
             async let navigation = PageNavigation.make(context, call, hasSite: hasSite)
-            let mayRead = await inspector.report().isAvailable && content.status.code < 500
             if let pageHeaders {
-                frame.header = await pageHeaders.header(for: call.visitor.caller, on: scope.site, mayRead: mayRead)
+                frame.header = await pageHeaders.header(for: call.visitor.caller, on: scope.site) {
+                    content.status.code < 500 ? await inspector.report().isAvailable : false
+                }
             }
             if hasSite, !call.isSignedIn, sessions.hasGuestPage(call.request) {
                 frame.header.workspace = MenuLink(address: "/me/gifts", text: tr("Your page"))

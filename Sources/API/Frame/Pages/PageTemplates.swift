@@ -24,6 +24,9 @@ package enum PageTemplates {
     private static let folder = "Templates/"
     private static let fileExtension = ".mustache"
 
+    /// Parses the English templates in the background. It takes so long that a crowd's first requests would queue.
+    static let warmUp: Void = { Task.detached { _ = english } }()
+
     /// Renders a template with `value` as its context. Traps if the template does not exist.
     package static func render(_ name: String, _ value: Any) -> String {
         let library = library(PageLanguage.current)
@@ -38,6 +41,10 @@ package enum PageTemplates {
     /// Otherwise the library would reflect over all fields of a struct, and of every enclosing struct, on each name
     /// lookup.
     static func read(_ value: Any) -> Any? {
+        // Comparing types is much faster than casting.
+        let type = type(of: value)
+        if type == String.self || type == Bool.self || type == Int.self { return value }
+        if type == String?.self { return value as? String }
         switch value {
         case let text as String: return text
         case let parent as any MustacheParent: return parent
@@ -58,7 +65,7 @@ package enum PageTemplates {
         }
     }
 
-    /// Each language's templates are parsed on first use.
+    /// The other languages' templates are parsed on first use.
     private static func library(_ language: Language) -> MustacheLibrary {
         if BuiltInFiles.mayChange { return makeLibrary(language, from: BuiltInFiles.current) }
         return switch language {

@@ -2,8 +2,9 @@ internal import APIPlatform
 
 /// Counts the requests for causes' pages, to tell which causes are busy on this node.
 ///
-/// A cause is busy with ``threshold`` requests in a second, and in the next one. Several requests in each of
-/// ``steadySeconds`` suffice if they are not signed in: an organizer who works on a page does not make it busy.
+/// With ``threshold`` requests for all causes in a second, every cause with several of them is busy in that second and
+/// the next one. Several requests in each of ``steadySeconds`` suffice if they are not signed in: an organizer who works
+/// on a page does not make it busy.
 struct CauseDemand {
     static let threshold = 20
     static let steadySeconds = 5
@@ -15,29 +16,31 @@ struct CauseDemand {
         /// For how many seconds before this one the cause has had several anonymous requests.
         var streak = 0
         var wasBusy = false
-
-        var isBusy: Bool { wasBusy || requests >= CauseDemand.threshold }
     }
 
     private(set) var second: Int64 = 0
     private var counts: [EventID: Count] = [:]
+    private var requests = 0
 
     mutating func advance(to now: Int64) {
         guard now > second else { return }
         let last = now == second + 1 ? counts : [:]
-        second = now
         counts = last.compactMapValues { count in
             let streak = count.anonymous > 1 ? count.streak + 1 : 0
-            let wasBusy = count.requests >= Self.threshold || streak >= Self.steadySeconds
+            let wasBusy = isCrowded(count) || streak >= Self.steadySeconds
             return streak > 0 || wasBusy ? Count(streak: streak, wasBusy: wasBusy) : nil
         }
+        (second, requests) = (now, 0)
     }
 
     mutating func count(_ id: EventID, isSignedIn: Bool) {
+        requests += 1
         guard counts[id] != nil || counts.count < Self.causesLimit else { return }
         counts[id, default: Count()].requests += 1
         if !isSignedIn { counts[id]?.anonymous += 1 }
     }
 
-    func isBusy(_ id: EventID) -> Bool { counts[id]?.isBusy ?? false }
+    func isBusy(_ id: EventID) -> Bool { counts[id].map { $0.wasBusy || isCrowded($0) } ?? false }
+
+    private func isCrowded(_ count: Count) -> Bool { requests >= Self.threshold && count.requests > 1 }
 }

@@ -93,12 +93,14 @@ struct CausePages: PageGroup {
         try await platform.events.requireVisible(cause.event, to: try? call.actor())
         PageScope.update { [host = cause.organizer] in $0.host = host }
         let promise = cause.hasPromises && !isOld ? try await PromiseOffer(at: id, call, sessions, platform) : nil
-        guard cause === shared, wallet?.amount ?? 0 == 0, promise == nil, let audience = audience(of: call) else {
-            let own = content(of: cause, isOld: isOld, wallet: wallet, promise: promise, form: call.form, call)
-            return page(own, of: cause.event)
+        if !isOld, wallet?.amount ?? 0 == 0, promise == nil, let audience = audience(of: call),
+            let (pending, isFirst) = states.rendering(of: cause, for: audience)
+        {
+            if isFirst { return rendering(cause, for: audience, PendingRendering.Promise(pending), call) }
+            if let rendering = await pending.value() { return page(from: rendering, of: cause, for: audience, call) }
         }
-        return audience.kind == .signedIn
-            ? sharingContent(of: cause, with: audience, call) : sharingPage(of: cause, with: audience, call)
+        let own = content(of: cause, isOld: isOld, wallet: wallet, promise: promise, form: call.form, call)
+        return page(own, of: cause.event)
     }
 
     // MARK: Sharing
@@ -110,18 +112,26 @@ struct CausePages: PageGroup {
         return call.context.caller == nil ? .init(kind: sessions.hasGuestPage(call.request) ? .guest : .anonymous) : nil
     }
 
-    private func sharingPage(of cause: CauseState, with audience: CauseStates.Audience, _ call: PageCall) -> PageReply {
-        let (attempt, nonce) = (call.form.attempt, call.form.guestNonce)
-        if let rendering = states.rendering(of: cause, for: audience) {
-            let body = ResponseBody(byteBuffer: rendering.text(attempt: attempt, secret: nonce))
-            return .other(Response(status: .ok, headers: rendering.headers, body: body))
+    /// Renders the page, and shares it. For a signed-in visitor, that is only the content: header and footer name them.
+    private func rendering(
+        _ cause: CauseState,
+        for audience: CauseStates.Audience,
+        _ promise: PendingRendering.Promise,
+        _ call: PageCall
+    ) -> PageReply {
+        let attempt = call.form.attempt
+        if audience.kind == .signedIn {
+            let brand = PageBrand(cause.site, host: cause.organizer)
+            let frame = PageFrame(content(of: cause, form: call.form, call), brand: brand, isSignedIn: true)
+            let rendering = SharedRendering(frame.contentText, attempt: attempt, secret: call.form.token)
+            promise.fulfil(rendering)
+            return page(from: rendering, of: cause, for: audience, call)
         }
         var form = call.form
+        let nonce = form.guestNonce
         form.put(nonce, for: GuestAdmission.nonceField)
         var content = content(of: cause, form: form, call)
-        content.didRender = { text, headers in
-            states.keep(SharedRendering(text, headers, attempt: attempt, secret: nonce), of: cause, for: audience)
-        }
+        content.didRender = { promise.fulfil(SharedRendering($0, $1, attempt: attempt, secret: nonce)) }
         return page(content, of: cause.event)
     }
 
@@ -129,24 +139,19 @@ struct CausePages: PageGroup {
         let markup: String
     }
 
-    /// The header and footer name the visitor, so they are rendered for each request.
-    private func sharingContent(
+    private func page(
+        from rendering: SharedRendering,
         of cause: CauseState,
-        with audience: CauseStates.Audience,
+        for audience: CauseStates.Audience,
         _ call: PageCall
     ) -> PageReply {
-        let (attempt, token) = (call.form.attempt, call.form.token)
-        let rendering: SharedRendering
-        if let known = states.rendering(of: cause, for: audience) {
-            rendering = known
-        } else {
-            let brand = PageBrand(cause.site, host: cause.organizer)
-            let frame = PageFrame(content(of: cause, form: call.form, call), brand: brand, isSignedIn: true)
-            rendering = SharedRendering(frame.contentText, attempt: attempt, secret: token)
-            states.keep(rendering, of: cause, for: audience)
+        if audience.kind == .signedIn {
+            let text = rendering.text(attempt: call.form.attempt, secret: call.form.token)
+            let view = Rendered(markup: String(buffer: text))
+            return page(content("rendered", view, of: cause.event, form: call.form), of: cause.event)
         }
-        let view = Rendered(markup: String(buffer: rendering.text(attempt: attempt, secret: token)))
-        return page(content("rendered", view, of: cause.event, form: call.form), of: cause.event)
+        let text = rendering.text(attempt: call.form.attempt, secret: call.form.guestNonce)
+        return .other(Response(status: .ok, headers: rendering.headers, body: ResponseBody(byteBuffer: text)))
     }
 
     // MARK: Rendering

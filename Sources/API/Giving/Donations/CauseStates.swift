@@ -8,13 +8,15 @@ internal import Synchronization
 ///
 ///     the cause's feed, after a change ─┐           ┌─▶ its page, the form's total, a feed's first update
 ///                                       ├─▶ state ──┤
-///     a request, after `refreshAge` ────┘           └─▶ the thanks, if the state has the donor's gift
+///     a request, late in the lifetime ──┘           └─▶ the thanks, if the state has the donor's gift
 ///
-/// No state is used after ``maxAge``. That bounds every change that no watch reports, such as a donor's erasure.
+/// No state is used after its lifetime. That bounds every change that no watch reports, such as a donor's erasure.
 final class CauseStates: Sendable {
-    /// A little more than a feed's interval, so that a cause with viewers and gifts is read only by its feed.
-    static let refreshAge = Duration.milliseconds(1_250)
+    /// The lifetime of a state that was read quickly.
     static let maxAge = Duration.seconds(2)
+    /// A slow read shows that the node is overloaded. If its state expired as soon, requests would only add reads.
+    static let maxAgeUnderOverload = Duration.seconds(10)
+    private static let lifetimePerReadTime = 10
     private static let causesLimit = 256
     private static let othersShown = 3
 
@@ -34,8 +36,12 @@ final class CauseStates: Sendable {
 
     private struct Entry {
         let state: CauseState
-        var renderings: [Audience: SharedRendering] = [:]
+        let lifetime: Duration
+        var renderings: [Audience: PendingRendering] = [:]
         var isRefreshing = false
+
+        /// A little more than a feed's interval, so that a cause with viewers and gifts is read only by its feed.
+        var refreshAge: Duration { lifetime * 5 / 8 }
     }
 
     private struct Table {
@@ -85,9 +91,9 @@ final class CauseStates: Sendable {
     func shared(_ id: EventID) -> CauseState? {
         let (state, refreshes) = withTable { table, now -> (CauseState?, Bool) in
             guard table.demand.isBusy(id), let entry = table.entries[id], !entry.state.event.isHidden,
-                now - entry.state.readAt < Self.maxAge
+                now - entry.state.readAt < entry.lifetime
             else { return (nil, false) }
-            guard !entry.isRefreshing, now - entry.state.readAt >= Self.refreshAge else { return (entry.state, false) }
+            guard !entry.isRefreshing, now - entry.state.readAt >= entry.refreshAge else { return (entry.state, false) }
             table.entries[id]?.isRefreshing = true
             return (entry.state, true)
         }
@@ -121,28 +127,30 @@ final class CauseStates: Sendable {
     }
 
     private func keep(_ state: CauseState) {
-        withTable { table, _ in
+        withTable { table, now in
             let id = state.event.id
             if let known = table.entries[id] {
                 guard known.state.totals.at < state.totals.at else { return }
             } else {
                 guard table.demand.isBusy(id), table.entries.count < Self.causesLimit else { return }
             }
-            table.entries[id] = Entry(state: state)
+            let lifetime = max(Self.maxAge, (now - state.readAt) * Self.lifetimePerReadTime)
+            table.entries[id] = Entry(state: state, lifetime: min(lifetime, Self.maxAgeUnderOverload))
         }
     }
 
     // MARK: Renderings
 
-    func rendering(of state: CauseState, for audience: Audience) -> SharedRendering? {
-        table.withLock { $0.entries[state.event.id].flatMap { $0.state === state ? $0.renderings[audience] : nil } }
-    }
-
-    /// A rendering ends with its state.
-    func keep(_ rendering: SharedRendering, of state: CauseState, for audience: Audience) {
+    /// Returns a state's rendering, which the first caller must provide. A rendering ends with its state.
+    ///
+    /// - Returns: Nil if the state is not the shared one.
+    func rendering(of state: CauseState, for audience: Audience) -> (PendingRendering, isFirst: Bool)? {
         table.withLock { table in
-            guard table.entries[state.event.id]?.state === state else { return }
-            table.entries[state.event.id]?.renderings[audience] = rendering
+            guard let entry = table.entries[state.event.id], entry.state === state else { return nil }
+            if let known = entry.renderings[audience] { return (known, false) }
+            let pending = PendingRendering()
+            table.entries[state.event.id]?.renderings[audience] = pending
+            return (pending, true)
         }
     }
 
@@ -152,7 +160,7 @@ final class CauseStates: Sendable {
             let second = (now - start).components.seconds
             if second > table.demand.second {
                 table.demand.advance(to: second)
-                table.entries = table.entries.filter { now - $0.value.state.readAt < Self.maxAge }
+                table.entries = table.entries.filter { now - $0.value.state.readAt < $0.value.lifetime }
             }
             return body(&table, now)
         }

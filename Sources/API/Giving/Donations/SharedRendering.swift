@@ -1,5 +1,6 @@
 internal import HTTPTypes
 internal import NIOCore
+internal import Synchronization
 
 /// A page or its content, cut at the two values that each visitor needs for themselves: the form's attempt id, and its
 /// secret, which is a guest's nonce or a session's CSRF token.
@@ -45,5 +46,44 @@ struct SharedRendering: Sendable {
             }
         }
         return text
+    }
+}
+
+/// A rendering that one request makes, and for which concurrent ones wait.
+final class PendingRendering: Sendable {
+    private enum State {
+        case waiting([CheckedContinuation<SharedRendering?, Never>])
+        case ended(SharedRendering?)
+    }
+
+    /// The first request's duty. If it is released unfulfilled, the others render their own page.
+    final class Promise: Sendable {
+        private let pending: PendingRendering
+
+        init(_ pending: PendingRendering) { self.pending = pending }
+        deinit { pending.end(with: nil) }
+
+        func fulfil(_ rendering: SharedRendering) { pending.end(with: rendering) }
+    }
+
+    private let state = Mutex(State.waiting([]))
+
+    func value() async -> SharedRendering? {
+        await withCheckedContinuation { waiter in
+            state.withLock { state in
+                switch state {
+                case .waiting(let others): state = .waiting(others + [waiter])
+                case .ended(let rendering): waiter.resume(returning: rendering)
+                }
+            }
+        }
+    }
+
+    private func end(with rendering: SharedRendering?) {
+        state.withLock { state in
+            guard case .waiting(let waiters) = state else { return }
+            state = .ended(rendering)
+            for waiter in waiters { waiter.resume(returning: rendering) }
+        }
     }
 }

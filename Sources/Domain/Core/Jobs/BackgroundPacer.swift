@@ -34,7 +34,9 @@ package actor BackgroundPacer {
 
     /// Well within the lease of a report and of the maintenance tasks.
     static let maxPause = Duration.seconds(2)
-    private static let spacings = Duration.milliseconds(5)...Duration.milliseconds(100)
+    /// For calls, which hold no lease while they pause. Many of them run at once, so each has to wait longer.
+    static let maxCallPause = Duration.seconds(4)
+    private static let spacings = Duration.milliseconds(5)...Duration.milliseconds(250)
     private static let probeInterval = Duration.milliseconds(250)
     private static let toleratedDelay = Duration.milliseconds(10)
     /// With fewer requests, a delay comes from the background work itself, which may use the whole node.
@@ -95,12 +97,16 @@ package actor BackgroundPacer {
 
     /// Waits for the caller's next turn, or until its task is cancelled. Returns the length of the pause.
     @discardableResult
-    package func pause() async -> Duration {
+    package func pause() async -> Duration { await pause(atMost: Self.maxPause) }
+
+    @discardableResult
+    func pause(atMost limit: Duration) async -> Duration {
         await adjustSpacing()
         guard spacing > .zero else { return .zero }
         let now = dependencies.now()
-        lastTurn = min(max(lastTurn, now) + spacing, now + Self.maxPause)
-        let pause = lastTurn - now
+        let turn = min(max(lastTurn, now) + spacing, now + limit)
+        lastTurn = max(lastTurn, turn)
+        let pause = turn - now
         pausedTime += pause
         try? await dependencies.sleep(pause)
         return pause

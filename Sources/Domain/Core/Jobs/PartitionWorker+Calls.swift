@@ -60,7 +60,7 @@ extension PartitionWorker {
                 await self.call(job, handler, snapshot, now)
                 if job.isLastTry { await self.workers.releaseLastAttemptPermit() }
                 // The pause holds the permit, but no claim that a crash could lose.
-                if handler.yieldsToRequests { await self.services.pacer?.pause() }
+                if handler.yieldsToRequests { await self.services.pacer?.pause(atMost: BackgroundPacer.maxCallPause) }
                 await self.workers.releasePermits(1, of: kind.rawValue)
             }
         }

@@ -82,7 +82,7 @@ import Testing
             let first = try await crowd.open("?utm_source=secret")
             #expect(first.text.contains("0 gifts") && !first.html.contains("secret"))
             let state = try #require(crowd.states.shared(crowd.id))
-            #expect(crowd.states.rendering(of: state, for: .init(kind: .anonymous)) != nil)
+            #expect(crowd.states.rendering(of: state, for: .init(kind: .anonymous))?.isFirst == false)
             let headers: HTTPFields = [.cookie: "_ga=1; consent=yes"]
             let other = try await crowd.client.executeRequest(
                 uri: crowd.path,
@@ -126,7 +126,7 @@ import Testing
                 #expect(users.filter { page.text.lowercased().contains($0.username) }.map(\.id) == [user.id])
             }
             let state = try #require(crowd.states.shared(crowd.id))
-            #expect(crowd.states.rendering(of: state, for: .init(kind: .signedIn)) != nil)
+            #expect(crowd.states.rendering(of: state, for: .init(kind: .signedIn))?.isFirst == false)
         }
     }
 
@@ -192,6 +192,39 @@ import Testing
             #expect(await late.next()?.lowercased().contains("berta") == false)
             for viewer in [early, late] { viewer.leave() }
         }
+    }
+
+    @Test func aSlowReadIsSharedForLongerButNotWithoutALimit() async throws {
+        try await Crowd.run { crowd in
+            let (clock, readTime) = (crowd.clock, NIOLockedValueBox(Duration.zero))
+            let states = CauseStates(crowd.world.server.platform) {
+                clock.withLockedValue { $0 } - readTime.withLockedValue { exchange(&$0, with: .zero) }
+            }
+            let stay = { for _ in 0..<CauseDemand.threshold { states.count(crowd.id, isSignedIn: false) } }
+            stay()
+            readTime.withLockedValue { $0 = .seconds(1.5) }
+            let slow = try await states.refresh(crowd.id)
+            clock.withLockedValue { $0 = slow.readAt + CauseStates.maxAge * 2 }
+            stay()
+            #expect(states.shared(crowd.id) === slow)
+            clock.withLockedValue { $0 = slow.readAt + CauseStates.maxAgeUnderOverload }
+            stay()
+            #expect(states.shared(crowd.id) == nil)
+        }
+    }
+
+    @Test func visitorsDoNotWaitForARenderingThatWasAbandoned() async {
+        let pending = PendingRendering()
+        async let rendering = pending.value()
+        _ = PendingRendering.Promise(pending)
+        #expect(await rendering == nil)
+    }
+
+    @Test func aCrowdOnManyCausesMakesThemAllBusy() {
+        var demand = CauseDemand()
+        let causes = (1...CauseDemand.threshold / 2).map { EventID(UInt64($0)) }
+        for id in causes + causes + [EventID(99)] { demand.count(id, isSignedIn: false) }
+        #expect(causes.allSatisfy(demand.isBusy) && !demand.isBusy(EventID(99)))
     }
 
     @Test func steadyAnonymousDemandMakesACauseBusyUntilAQuietSecond() {
