@@ -13,10 +13,15 @@ internal import KVStore
 /// later readers enough work.
 ///
 /// Entries are ordered by id, so a late commit can follow older ones. The reader therefore goes on until its result
-/// agrees with the account's balance and number of donations.
+/// agrees with the account's balance and number of donations. A quiet account costs one entry.
 struct AccountHistory {
-    /// How many counted entries a reader passes at least. A late sale and its late refund leave the balance unchanged.
+    /// How many counted entries a reader passes, unless it meets one from ``skew`` before the checkpoint. A late sale
+    /// and its late refund leave the balance unchanged.
     private static let overlap = 100
+    /// Far more than the usual time between minting an entry's id and committing it.
+    private static let skew = Duration.seconds(600)
+    /// The number of uncounted entries from which a reader stores the counters of a busy account.
+    private static let storeThreshold = 100
     /// The number of quarter hours in a block: 16 days.
     private static let blockLength: UInt64 = 16 * 96
     private static let giftsByte: UInt8 = 1
@@ -32,6 +37,14 @@ struct AccountHistory {
     private var changedBlocks: Set<UInt64> = []
     /// The number of entries that the stored counters lack.
     private(set) var newEntries = 0
+    private var passedEntries = 0
+    /// The latest commit among the entries that were read.
+    private var latest = Timestamp.zero
+
+    /// A busy account is stored seldom, and once more when it has become quiet.
+    var isWorthStoring: Bool {
+        newEntries >= Self.storeThreshold || newEntries + passedEntries > 1 && latest.advanced(by: Self.skew) < readAt
+    }
 
     /// - Parameter home: Nil for the account of sales.
     static func prefix(of event: EventID, giftsIn home: Home?) -> DomainKey {
@@ -83,14 +96,17 @@ struct AccountHistory {
     ) async throws {
         let through = checkpoint?.record.through ?? .zero
         var sum = posted.values.reduce(into: PeriodTotals()) { $0 += $1 }
-        var passed = 0
-        var request = PageRequest(limit: 2 * Self.overlap)
+        var isPast = false
+        var agrees: Bool { sum.gifts == gifts && sum.change == balance }
+        var request = PageRequest(limit: agrees ? 1 : 2 * Self.overlap)
         while true {
             let page = try await snapshot.entries(under: list, request)
             for item in page.items {
                 let posting = try Posting(item)
+                latest = max(latest, posting.at)
                 guard posting.at > through else {
-                    passed += 1
+                    passedEntries += 1
+                    if passedEntries >= Self.overlap || posting.at.advanced(by: Self.skew) < through { isPast = true }
                     continue
                 }
                 let (period, totals) = (QuarterHour(of: posting.at.instant), PeriodTotals(posting.entry))
@@ -99,9 +115,9 @@ struct AccountHistory {
                 changedBlocks.insert(period.number / Self.blockLength)
                 newEntries += 1
             }
-            let isComplete = passed >= Self.overlap && sum.gifts == gifts && sum.change == balance
-            guard !isComplete, let next = page.next else { return }
-            request = PageRequest(limit: PageRequest.limits.upperBound, after: next)
+            guard !(isPast && agrees), let next = page.next else { return }
+            let limit = request.limit == 1 ? 2 * Self.overlap : PageRequest.limits.upperBound
+            request = PageRequest(limit: limit, after: next)
         }
     }
 

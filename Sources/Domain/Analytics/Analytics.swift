@@ -13,9 +13,6 @@ internal import KVStore
 ///
 /// Every method throws ``DomainError`` `not-found` or `forbidden`, or ``TransactionError``.
 package final class Analytics: Sendable {
-    /// The number of uncounted entries from which a reader stores an account's counters.
-    private static let storeThreshold = 100
-
     let services: Services
     let events: Events
     private let organizers: any Organizers
@@ -80,6 +77,17 @@ package final class Analytics: Sendable {
         return try await activity(of: organized(id, by: user, snapshot), zone, snapshot)
     }
 
+    /// Returns the days of ``activity(of:for:zone:)`` with their gifts only, and reads nothing of tickets.
+    package func giftDays(
+        of id: EventID,
+        for user: UserID,
+        zone: String?
+    ) async throws -> (days: [EventActivity.Day], today: CalendarDate) {
+        let snapshot = try await services.database.snapshot()
+        let table = try await gifts(to: organized(id, by: user, snapshot), zone, snapshot)
+        return (table.days, table.zone.date(at: snapshot.timestamp.instant))
+    }
+
     package func analytics(of id: EventID, for user: UserID, zone: String? = nil) async throws -> EventAnalytics {
         let snapshot = try await services.database.snapshot()
         let activity = try await activity(of: organized(id, by: user, snapshot), zone, snapshot)
@@ -94,45 +102,55 @@ package final class Analytics: Sendable {
 
     private func activity(of event: Event, _ fallbackZone: String?, _ snapshot: Snapshot) async throws -> EventActivity
     {
-        let zone = NamedTimeZone(storedOrUTC: event.details.timeZone ?? fallbackZone)
-        let zero = Money.zero(event.currency)
-        var days: [CalendarDate: EventActivity.Day] = [:]
-        func update(_ period: QuarterHour, _ change: (inout EventActivity.Day) -> Void) {
-            let date = zone.date(at: period.start)
-            change(&days[date, default: EventActivity.Day(date: date, raised: zero, sales: zero)])
-        }
-        for home in try await Self.accounts(of: event, snapshot) {
-            let history = try await AccountHistory(of: event, giftsIn: home, snapshot)
-            for (period, totals) in [history.posted, history.pending].joined() {
-                update(period) { day in
-                    let fund: WritableKeyPath<EventActivity.Day, Money> = home == nil ? \.sales : \.raised
-                    day.gifts += totals.gifts
-                    day[keyPath: fund] = Money(day[keyPath: fund].amount &+ totals.income, event.currency)
-                }
-            }
-            guard history.newEntries >= Self.storeThreshold, services.database.level >= .realMoney else { continue }
-            // The result does not depend on this write.
-            try? await history.store(in: services.database, timeout: .seconds(1))
-        }
-        for sum in try await OfflineSums.of(event, in: snapshot) {
-            var day = days[sum.date] ?? EventActivity.Day(date: sum.date, raised: zero, sales: zero)
-            if !sum.isRefund { day.offlineGifts += sum.count }
-            day.offlineAmount &+= sum.money.amount
-            days[sum.date] = day
+        var table = try await gifts(to: event, fallbackZone, snapshot)
+        for (period, totals) in try await periods(of: event, giftsIn: nil, snapshot) {
+            let date = table.zone.date(at: period.start)
+            table[date].sales = Money(table[date].sales.amount &+ totals.income, event.currency)
         }
         for (date, amount) in try await snapshot.offlineTicketMoneyByDay(of: event) {
-            days[date, default: EventActivity.Day(date: date, raised: zero, sales: zero)].offlineSaleAmount = amount
+            table[date].offlineSaleAmount = amount
         }
         let tickets = try await TicketCounts(of: event, in: snapshot)
-        for (period, count) in try await tickets.history(in: snapshot) { update(period) { $0.tickets += count } }
+        for (period, count) in try await tickets.history(in: snapshot) {
+            table[table.zone.date(at: period.start)].tickets += count
+        }
         return EventActivity(
             at: snapshot.timestamp,
-            today: zone.date(at: snapshot.timestamp.instant),
-            days: days.values.filter { $0 != EventActivity.Day(date: $0.date, raised: zero, sales: zero) }
-                .sorted { $0.date < $1.date },
+            today: table.zone.date(at: snapshot.timestamp.instant),
+            days: table.days,
             sold: tickets.sold,
             used: tickets.used
         )
+    }
+
+    private func gifts(to event: Event, _ fallbackZone: String?, _ snapshot: Snapshot) async throws -> DayTable {
+        var table = DayTable(NamedTimeZone(storedOrUTC: event.details.timeZone ?? fallbackZone), event.currency)
+        for home in try await snapshot.homes(of: event.id).all {
+            for (period, totals) in try await periods(of: event, giftsIn: home, snapshot) {
+                let date = table.zone.date(at: period.start)
+                table[date].gifts += totals.gifts
+                table[date].raised = Money(table[date].raised.amount &+ totals.income, event.currency)
+            }
+        }
+        for sum in try await OfflineSums.of(event, in: snapshot) {
+            if !sum.isRefund { table[sum.date].offlineGifts += sum.count }
+            table[sum.date].offlineAmount &+= sum.money.amount
+        }
+        return table
+    }
+
+    /// - Parameter home: Nil for the account of sales.
+    private func periods(
+        of event: Event,
+        giftsIn home: Home?,
+        _ snapshot: Snapshot
+    ) async throws -> [(key: QuarterHour, value: PeriodTotals)] {
+        let history = try await AccountHistory(of: event, giftsIn: home, snapshot)
+        if history.isWorthStoring, services.database.level >= .realMoney {
+            // The result does not depend on this write.
+            try? await history.store(in: services.database, timeout: .seconds(1))
+        }
+        return Array(history.posted) + Array(history.pending)
     }
 
     /// Returns the homes of an event's gifts, and nil for its sales.
@@ -148,5 +166,29 @@ package final class Analytics: Sendable {
             throw event.isHidden ? DomainError.notFound : .forbidden
         }
         return event
+    }
+}
+
+/// Collects an event's activity by the days of a time zone.
+private struct DayTable {
+    let zone: NamedTimeZone
+    private let zero: Money
+    private var rows: [CalendarDate: EventActivity.Day] = [:]
+
+    init(_ zone: NamedTimeZone, _ currency: Currency) {
+        self.zone = zone
+        zero = .zero(currency)
+    }
+
+    /// The days on which something happened, oldest first.
+    var days: [EventActivity.Day] { rows.values.filter { $0 != empty($0.date) }.sorted { $0.date < $1.date } }
+
+    subscript(date: CalendarDate) -> EventActivity.Day {
+        get { rows[date] ?? empty(date) }
+        set { rows[date] = newValue }
+    }
+
+    private func empty(_ date: CalendarDate) -> EventActivity.Day {
+        EventActivity.Day(date: date, raised: zero, sales: zero)
     }
 }

@@ -71,6 +71,36 @@ import Testing
         #expect(try await days(event, services) == [[206, 212, 0, 0]])
     }
 
+    @Test func aQuietAccountCostsOneEntryAndALateCommitIsStillFound() async throws {
+        let platform = TestPlatform()
+        let (event, services) = (try await platform.cause(), platform.services)
+        try await platform.take(1_000, key: "t")
+        let gift = Gift(
+            donor: TestPlatform.donor,
+            allocations: [.init(event: event, amount: 7)],
+            currency: TestPlatform.usd
+        )
+        let late = try #require(
+            platform.donations.begin(gift, once: TestPlatform.key("late")) { _ in
+                RecordedResponse(status: 201, content: [])
+            }
+        )
+        for number in 0..<5 { try await platform.give([(event, 1)], key: "\(number)") }
+        #expect(try await days(event, services) == [[5, 5, 0, 0]])
+        #expect(storedKeys(.accountCounters, platform.model) == [], "a busy account is not stored for a few entries")
+        platform.model.advance(by: .seconds(900))
+        #expect(try await days(event, services) == [[5, 5, 0, 0]])
+        let entries = Set(storedKeys(.entries, platform.model))
+        var entriesRead = 0
+        for trip in try await platform.model.trips({ _ = try await days(event, services) }) {
+            if case .scan(_, let keys) = trip { entriesRead += keys.count(where: entries.contains) }
+        }
+        #expect(entriesRead == 1)
+        _ = try await platform.donations.conclude(late, after: .conflict(key: []))
+        #expect(try await days(event, services).map { $0[1] }.reduce(0, +) == 12)
+        #expect(try await platform.breaches() == [])
+    }
+
     @Test func daysFollowTheEventsTimeZone() async throws {
         let platform = TestPlatform()
         let (event, services) = (try await platform.cause(), platform.services)

@@ -6,6 +6,9 @@ internal import APIPlatform
 struct DepositPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
+    /// One page looks for cheques and cash among about this many offline gifts.
+    private static let examinedGifts = 1_500
+
     var routes: [PageRoute] {
         [
             PageRoute(BooksVisit.path + "/deposits", for: .users, show: showAll, send: record),
@@ -65,7 +68,8 @@ struct DepositPages: OrganizerPageGroup {
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
         let visit = try await BooksVisit(call, platform)
         let gifts = try await visit.books.undepositedGifts(
-            call.page(ofList: "gifts", limit: Deposit.giftCounts.upperBound)
+            call.page(ofList: "gifts", limit: Deposit.giftCounts.upperBound),
+            examining: Self.examinedGifts
         )
         let deposits = try await visit.books.deposits(call.page(ofList: "deposits", limit: 30))
         var form = call.form

@@ -8,13 +8,15 @@ struct DayWindow: Sendable {
     let days: [CalendarDate: EventActivity.Day]
     let today: CalendarDate
 
+    init(_ activity: EventActivity, length: Int) { self.init(activity.days, today: activity.today, length: length) }
+
     /// The window ends today. If it would be empty, it ends with the last activity instead.
-    init(_ activity: EventActivity, length: Int) {
-        today = activity.today
-        let last = activity.days.last?.date ?? today
+    init(_ active: [EventActivity.Day], today: CalendarDate, length: Int) {
+        self.today = today
+        let last = active.last?.date ?? today
         let end = last <= today.adding(days: -length) ? last : max(last, today)
         dates = (1 - length...0).map { end.adding(days: $0) }
-        days = Dictionary(uniqueKeysWithValues: activity.days.map { ($0.date, $0) })
+        days = Dictionary(uniqueKeysWithValues: active.map { ($0.date, $0) })
     }
 
     /// Formats a date as `8 June`, with its year unless that is the current one.

@@ -90,14 +90,14 @@ struct Dashboard: Sendable {
     /// Returns the full view for the initial page load.
     func view() async throws -> DashboardView {
         let parts = try await parts()
-        let activity = try await analytics.activity(of: event.id, for: user, zone: zone)
+        let (days, today) = try await analytics.giftDays(of: event.id, for: user, zone: zone)
         let chart = DayChart(
             "Gifts per day",
-            DayWindow(activity, length: Self.chartDays),
+            DayWindow(days, today: today, length: Self.chartDays),
             money: \.combined,
             event.currency
         )
-        let hasGifts = activity.days.contains { $0.combinedGifts > 0 }
+        let hasGifts = days.contains { $0.combinedGifts > 0 }
         return DashboardView(
             name: event.details.name,
             status: event.status == .open ? nil : event.status == .closed ? "Closed" : "Cancelled",

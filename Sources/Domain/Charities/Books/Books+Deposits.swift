@@ -24,8 +24,13 @@ extension Books {
 
     /// Returns a page of the cheques and cash that are in no deposit, latest first.
     package func undepositedGifts(_ page: PageRequest) async throws -> Page<ReceivedGift> {
+        try await undepositedGifts(page, examining: .max)
+    }
+
+    /// - Parameter examining: After about this many offline gifts the page ends, even if it is short or empty.
+    package func undepositedGifts(_ page: PageRequest, examining: Int) async throws -> Page<ReceivedGift> {
         let snapshot = try await snapshot()
-        let found = try await UndepositedItems(of: organization, in: snapshot).gifts(page)
+        let found = try await UndepositedItems(of: organization, in: snapshot).gifts(page, examining: examining)
         let gifts = try await GiftReader(of: organization, in: snapshot, details: .donor).gifts(of: found.items)
         return Page(items: gifts, places: found.places, next: found.next)
     }

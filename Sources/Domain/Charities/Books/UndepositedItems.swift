@@ -20,9 +20,10 @@ struct UndepositedItems {
         balance = try await OfflineLines(of: organization, events: [], in: snapshot).balance(of: .undeposited)
     }
 
-    func gifts(_ page: PageRequest) async throws -> Page<OfflineGift> {
+    /// - Parameter examining: After this many gifts the page ends, even if it is short or empty.
+    func gifts(_ page: PageRequest, examining: Int) async throws -> Page<OfflineGift> {
         let reader = try await GiftReader(of: organization, in: snapshot, details: [])
-        return try await collect(page, amount: \.money.amount) {
+        return try await collect(page, examining: examining, amount: \.money.amount) {
             try await giftPage($0, reader)
         } others: {
             try await salePage(Self.firstPage).items.map(\.money.amount)
@@ -30,7 +31,7 @@ struct UndepositedItems {
     }
 
     func sales(limit: Int) async throws -> [OfflineSale] {
-        try await collect(PageRequest(limit: limit), amount: \.money.amount) {
+        try await collect(PageRequest(limit: limit), examining: .max, amount: \.money.amount) {
             try await salePage($0)
         } others: {
             let reader = try await GiftReader(of: organization, in: snapshot, details: [])
@@ -41,14 +42,18 @@ struct UndepositedItems {
     /// - Parameter others: Returns the amounts of the latest items in the other list.
     private func collect<Item>(
         _ page: PageRequest,
+        examining: Int,
         amount: (Item) -> Int64,
         read: (PageRequest) async throws -> Page<Item>,
         others: () async throws -> [Int64]
     ) async throws -> Page<Item> {
         var (items, places, rest) = ([Item](), [[UInt8]](), balance)
         var request = PageRequest(limit: Self.firstPage.limit, after: page.after)
+        var examined = 0
         while rest != 0 {
+            if examined >= examining { return Page(items: items, places: places, next: request.after) }
             let part = try await read(request)
+            examined += request.limit
             (items, places) = (items + part.items, places + part.places)
             if items.count > page.limit {
                 let kept = Array(places.prefix(page.limit))

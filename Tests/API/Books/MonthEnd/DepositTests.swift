@@ -27,6 +27,18 @@ import Testing
         }
     }
 
+    @Test func aLimitedSearchContinuesToAnOldCheque() async throws {
+        try await TreasurerScene.run { scene in
+            let old = try await scene.cheque(500, on: "2031-02-01")
+            for _ in 0..<51 { _ = try await scene.cheque(1, method: "transfer") }
+            let first = try await scene.books.undepositedGifts(PageRequest(limit: 10), examining: 50)
+            #expect(first.items.isEmpty)
+            let after = try #require(first.next)
+            let second = try await scene.books.undepositedGifts(PageRequest(limit: 10, after: after), examining: 50)
+            #expect(second.items.map { "\($0.id)" } == [old] && second.next == nil)
+        }
+    }
+
     @Test func aCancelledDepositStaysInItsClosedMonthAndFreesItsGifts() async throws {
         try await TreasurerScene.run { scene in
             let gift = try await scene.cheque(500, on: "2031-02-01")
