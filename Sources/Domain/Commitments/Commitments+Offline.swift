@@ -57,26 +57,26 @@ extension Commitments {
                 throw DomainError(.conflict, "already-paid", reason)
             }
             let isOwn = name.searchable == person.ownName?.searchable
-            // The person's address should stay in a record that their erasure finds, but an account's has only one name.
-            // Only a receipt for another payer therefore copies it, into that payer's contact.
             let isTheirs = isOwn || payment.sendsReceipt && person.promiser.user?.isGuest == true
+            // The person's address must stay in a record that their erasure finds, but an account's has only one name.
+            // Another payer's receipt therefore goes to the account. Older nodes can mail it only to the payer's contact.
+            let mailsAccount = payment.sendsReceipt && !isTheirs && person.email != nil && txn.level >= .promiseBalances
+            let mailsDonor = payment.sendsReceipt && !mailsAccount
             var entry = OfflineGiftEntry(
                 amount: payment.amount ?? chosen.reduce(0) { $0 + ($1.uncovered > 0 ? $1.uncovered : $1.amount) },
                 date: payment.date,
                 method: payment.method,
-                donor: ContactDetails(name: name, email: isTheirs || payment.sendsReceipt ? person.email : nil),
+                donor: ContactDetails(name: name, email: isTheirs || mailsDonor ? person.email : nil),
                 reference: payment.reference
             )
             entry.showsName = isOwn && old.showsName(of: person.promiser)
-            var draft = OfflineGifts.Draft(
-                event: eventID,
-                entry: entry,
-                contact: nil,
-                sendsReceipt: payment.sendsReceipt
-            )
+            var draft = OfflineGifts.Draft(event: eventID, entry: entry, contact: nil, sendsReceipt: mailsDonor)
             if isTheirs, person.email != nil { draft.giver = person.promiser.user }
             let organization = event.organizationID
             let gift = try await offlineGifts.record(draft, as: id, for: organization, by: key.caller, in: txn)
+            if mailsAccount {
+                try await offlineGifts.scheduleReceipt(of: gift, to: person.promiser.user, by: key.caller, in: txn)
+            }
             var instalment = Instalment(.init(id, isOffline: true), amount: entry.amount, of: organization)
             instalment.settles = payment.settles
             var own = old

@@ -39,10 +39,24 @@ struct GuestListPages: PageGroup {
         return try await platform.events.event(call.id("event")).record
     }
 
-    /// The query that shows the same rows again.
-    private static func query(_ call: PageCall) -> String {
+    private static func search(_ form: Form) -> String { String((form.text("q") ?? "").prefix(200)) }
+
+    /// The query that shows the same rows again. If an edit has removed the search's last match, as a substitute's name
+    /// does, it shows that guest's party.
+    private func query(_ call: PageCall, _ event: EventID, edited: TicketID?) async throws -> String {
+        var form = call.form
+        if let edited, case let search = Self.search(form), !search.isEmpty {
+            let (guests, user) = (platform.tickets.guests, try call.user())
+            let found = try await guests.entries(of: event, matching: search, for: user, PageRequest(limit: 1))
+            if found.items.isEmpty, found.next == nil,
+                let guest = try await guests.entry(edited, of: event, for: user)
+            {
+                form.put("\(guest.ticket.reservation)", for: "q")
+                return form.query(Self.kept)
+            }
+        }
         let cursor = call.query["cursor"].map { ["cursor=" + URLText.encoded($0)] } ?? []
-        return ([call.form.query(kept)].filter { !$0.isEmpty } + cursor).joined(separator: "&")
+        return ([form.query(Self.kept)].filter { !$0.isEmpty } + cursor).joined(separator: "&")
     }
 
     // MARK: Showing
@@ -67,7 +81,7 @@ struct GuestListPages: PageGroup {
         let (event, guests, isAtDoor) = (try await event(call), platform.tickets.guests, Self.isAtDoor(call))
         let isOrganizer = try await isAtDoor ? guests.isOrganizer(call.user(), of: event) : true
         let questions = try await platform.tickets.attendees.questions(of: event.id)
-        let (search, table) = (String((call.form.text("q") ?? "").prefix(200)), call.form.text("table"))
+        let (search, table) = (Self.search(call.form), call.form.text("table"))
         let filter = GuestFilter(
             arrival: call.form.text("arrival").flatMap(GuestFilter.Arrival.init),
             table: table.map { Int64($0) }
@@ -200,7 +214,8 @@ struct GuestListPages: PageGroup {
             }
             results.append("undone=1")
         }
-        let query = ([Self.query(call)] + results).filter { !$0.isEmpty }.joined(separator: "&")
+        let rows = try await self.query(call, event, edited: changes.first.flatMap { TicketID($0.key) })
+        let query = ([rows] + results).filter { !$0.isEmpty }.joined(separator: "&")
         return .redirect(call.request.uri.path + (query.isEmpty ? "" : "?" + query))
     }
 

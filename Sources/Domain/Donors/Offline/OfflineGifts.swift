@@ -83,7 +83,12 @@ package struct OfflineGifts: Sendable {
         let gift = try await book.add([(new, donor == nil ? draft.entry.donor : nil)])[0]
         let contact = gift.contact.flatMap(book.reader.donor)
         try await book.save()
-        if draft.sendsReceipt { try await scheduleReceipt(of: gift, to: contact, by: user, txn) }
+        if draft.sendsReceipt {
+            guard contact?.details.email != nil else {
+                throw DomainError.invalid("/sendReceipt", "no-address", "needs a donor with an e-mail address")
+            }
+            try await scheduleReceipt(of: gift, to: nil, by: user, in: txn)
+        }
         try await conclude(.offlineGiftRecorded, gift, by: user, txn)
         return gift
     }
@@ -139,15 +144,15 @@ package struct OfflineGifts: Sendable {
         )
     }
 
-    private func scheduleReceipt(
+    /// Mails the receipt of a gift that this transaction has recorded.
+    ///
+    /// - Parameter recipient: Nil for the gift's donor. A user needs feature level 5.
+    package func scheduleReceipt(
         of gift: OfflineGift,
-        to contact: Donor?,
+        to recipient: UserID?,
         by user: UserID,
-        _ txn: Transaction
+        in txn: Transaction
     ) async throws {
-        guard contact?.details.email != nil else {
-            throw DomainError.invalid("/sendReceipt", "no-address", "needs a donor with an e-mail address")
-        }
         try context.requireMail()
         try await txn.requireNotHidden(gift.organization)
         try await context.notifications.quotas.reserveMail(
@@ -155,7 +160,11 @@ package struct OfflineGifts: Sendable {
             otherwise: "Record the gift without a mail.",
             in: txn
         )
-        try txn.schedule(OfflineReceiptJob(gift), at: Home(of: gift.organization), due: context.services.now)
+        try txn.schedule(
+            OfflineReceiptJob(gift, for: recipient),
+            at: Home(of: gift.organization),
+            due: context.services.now
+        )
     }
 }
 

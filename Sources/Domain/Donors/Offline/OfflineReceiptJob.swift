@@ -1,3 +1,4 @@
+internal import DomainAccounts
 package import DomainCore
 internal import DomainEvents
 package import DomainNotifications
@@ -8,29 +9,34 @@ struct OfflineReceiptJob: Job {
     static let kind = JobKind(187, "offline-gift-receipt")
     let gift: OfflineGiftID
     let organization: OrganizationID
+    /// The user who gets it in place of the contact. Feature level 4 ignores this field.
+    let recipient: UserID?
     var subject: UInt64 { gift.rawValue }
     var unknownFields = UnknownFields()
 
-    init(_ gift: OfflineGift) {
+    init(_ gift: OfflineGift, for recipient: UserID?) {
         self.gift = gift.id
         organization = gift.organization
+        self.recipient = recipient
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {
         gift = try reader.id(1)
         organization = try reader.id(2)
+        recipient = try reader.id(ifPresent: 3)
     }
 
     func write(to writer: inout RecordWriter) {
         writer.id(1, gift)
         writer.id(2, organization)
+        writer.id(3, recipient)
     }
 
     static func handler(_ notifier: Notifier) -> JobHandler {
         .commit(Self.self) { job, run in
             guard let receipt = try await run.snapshot.offlineReceipt(job.gift, of: job.organization),
                 let donor = try await run.snapshot.donors(of: [.offline(receipt.gift)], in: job.organization)[0],
-                let address = donor.details.email
+                let address = try await job.address(for: donor, in: run.snapshot)
             else { return { _ in } }
             let facts = [
                 NoticeArgument("amount", .money(receipt.gift.money)),
@@ -47,10 +53,15 @@ struct OfflineReceiptJob: Job {
                 language: try await run.snapshot.language(ofUser: receipt.event.owner),
                 isOptional: false,
                 cause: .reserved,
-                tracking: donor.mailTracking
+                tracking: job.recipient == nil ? donor.mailTracking : nil
             )
             return try await notifier.notify([mail], run.group)
         }
+    }
+
+    private func address(for donor: Donor, in snapshot: Snapshot) async throws -> String? {
+        guard let recipient else { return donor.details.email }
+        return try await snapshot.disclose([NamedUser.acting(recipient)])[0].email
     }
 }
 

@@ -126,6 +126,17 @@ import Testing
         }
     }
 
+    @Test func theDoorStillShowsAPlaceWhoseNewNameTheSearchDoesNotMatch() async throws {
+        try await DinnerScene.run { scene in
+            let place = try await scene.add("Acme", scene.table).tickets[1]
+            try await scene.change(place, #""lastName": "Quiet""#)
+            let door = try await scene.browser(scene.clerk)
+            let form = try await door.open("/events/\(scene.id)/door/guests?q=quiet").form()
+            let page = try await door.send(form, ["guest\(place)-last": "Sudden"]).text
+            #expect(page.contains("Sudden") && !page.contains("No guest matches"), "\(page)")
+        }
+    }
+
     @Test func aStaleListSavesOnlyItsOwnEditsAndAnErrorSavesNothing() async throws {
         try await DinnerScene.run { scene in
             let places = try await scene.add("Acme", scene.table).tickets

@@ -303,6 +303,27 @@ extension DinnerScene {
         }
     }
 
+    @Test func anotherPayersReceiptReachesAnAccountAndKeepsNoCopyOfItsAddress() async throws {
+        try await DinnerScene.run { scene in
+            let database = scene.base.server.platform.services.database
+            try await Backfills(database, capabilities: [DonorsCapability.self]).complete()
+            let zelda = try await scene.base.client.user("zelda")
+            let party = try await scene.buy(scene.seat, as: zelda.accessToken)
+            try await scene.must(.post, scene.event + "/paddles", #"{"perGuest": true}"#)
+            try await scene.promise(10_000)
+            let cheque =
+                #"{"promiserId": "\#(party.id)", "name": "Acme Ltd", "sendReceipt": true, "method": "cheque", "date": "2020-01-01"}"#
+            try await scene.make(scene.event + "/commitment-payments", cheque)
+            let mails = try await scene.base.mails(to: "zelda@example.org")
+            #expect(mails.count { $0.contains("Gala-Notice: offline-gift-receipt") } == 1, "\(mails)")
+            #expect(try await scene.base.client.send(.delete, "/v1/users/\(zelda.id)").status < 300)
+            try await scene.wait(hours: 2)
+            let tables = try await scene.base.tables(containing: "zelda@example.org")
+            #expect(tables.isEmpty, "\(tables)")
+            #expect(try await scene.must(.get, scene.organization + "/donors").text.contains("Acme Ltd"))
+        }
+    }
+
     private func rewrite(
         _ party: DinnerScene.Party,
         at scene: DinnerScene,
