@@ -1,3 +1,4 @@
+internal import DomainAccounts
 internal import DomainNotifications
 
 extension Notices {
@@ -64,13 +65,49 @@ extension Notices {
     .exempt(.recipient)
 
     /// The lines before the link to a mail's subject, and before the address of the sign-in page.
-    static func guestLinkIntroductions(in language: Language) -> (one: String, all: String) {
-        switch language {
-        case .english: ("Keep this link to yourself.\nSee or change the details:", "All your gifts and tickets:")
-        case .german:
-            ("Geben Sie diesen Link nicht weiter.\nDetails ansehen oder ändern:", "Alle Ihre Spenden und Tickets:")
-        case .spanish: ("No comparta este enlace.\nVer o modificar los detalles:", "Todas sus donaciones y entradas:")
-        case .french: ("Gardez ce lien pour vous.\nVoir ou modifier les détails :", "Tous vos dons et vos billets :")
+    static func guestLinkIntroductions(to kind: GuestObject.Kind?, in language: Language) -> (one: String, all: String)
+    {
+        let action = action(for: kind, in: language)
+        return switch language {
+        case .english: ("Keep this link to yourself.\n\(action):", "All your gifts and tickets:")
+        case .german: ("Geben Sie diesen Link nicht weiter.\n\(action):", "Alle Ihre Spenden und Tickets:")
+        case .spanish: ("No comparta este enlace.\n\(action):", "Todas sus donaciones y entradas:")
+        case .french: ("Gardez ce lien pour vous.\n\(action) :", "Tous vos dons et vos billets :")
+        }
+    }
+
+    private static func action(for kind: GuestObject.Kind?, in language: Language) -> String {
+        switch kind {
+        case .donation:
+            language.choose(en: "See your gift", de: "Spende ansehen", es: "Ver su donación", fr: "Voir votre don")
+        case .recurringGift:
+            language.choose(
+                en: "Manage your recurring gift",
+                de: "Regelmäßige Spende verwalten",
+                es: "Gestionar su donación periódica",
+                fr: "Gérer votre don régulier"
+            )
+        case .reservation, .ticket:
+            language.choose(
+                en: "See your tickets",
+                de: "Tickets ansehen",
+                es: "Ver sus entradas",
+                fr: "Voir vos billets"
+            )
+        case .promiser:
+            language.choose(
+                en: "See your promises",
+                de: "Zusagen ansehen",
+                es: "Ver sus promesas",
+                fr: "Voir vos promesses"
+            )
+        case .payment, .refund, .transaction, nil:
+            language.choose(
+                en: "See your payments",
+                de: "Zahlungen ansehen",
+                es: "Ver sus pagos",
+                fr: "Voir vos paiements"
+            )
         }
     }
 }

@@ -43,7 +43,7 @@ extension GuestsCapability: MailDecorator {
         guard mail.user?.isGuest == true,
             ![Notices.guestSignIn.rawValue, Notices.confirmTickets.rawValue].contains(mail.notice.rawValue)
         else { return }
-        let words = Notices.guestLinkIntroductions(in: mail.language)
+        let words = Notices.guestLinkIntroductions(to: GuestObject(mail.subject)?.kind, in: mail.language)
         if let link = mail.guestLink, let label = TicketMail.paymentLabel(in: mail) {
             content.paragraphs.insert("\(label)\n\(link)", at: 0)
         } else if let link = mail.guestLink {
