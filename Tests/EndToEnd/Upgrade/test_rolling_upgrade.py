@@ -53,6 +53,12 @@ def await_pending_jobs(cluster):
         wait_for(lambda kind=kind: pending_jobs(cluster, kind), f"a pending {kind} job")
 
 
+def receipt_mails(sandbox):
+    """Counts the mails about each donation."""
+    sources = [file.read_bytes() for file in (sandbox.directory / "outbox").rglob("*.eml")]
+    return collections.Counter(re.findall(rb"Gala-About: donation/(\d+)", b"".join(sources)))
+
+
 def check_receipts(cluster, sandbox, organizer, organization, count):
     for kind in ("donation-settled", "gifts-received", "mail"):
         wait_for(lambda kind=kind: not pending_jobs(cluster, kind), f"the end of the {kind} jobs", seconds=300)
@@ -63,8 +69,7 @@ def check_receipts(cluster, sandbox, organizer, organization, count):
         numbers += [receipt["number"] for receipt in page["items"]]
         query = page.get("nextCursor") and f"&cursor={page['nextCursor']}"
     assert sorted(numbers) == [f"R-{number:06}" for number in range(1, count + 1)]
-    sources = [file.read_bytes() for file in (sandbox.directory / "outbox").rglob("*.eml")]
-    mailed = collections.Counter(re.findall(rb"Gala-About: donation/(\d+)", b"".join(sources)))
+    mailed = receipt_mails(sandbox)
     assert (len(mailed), set(mailed.values())) == (count, {1})
 
 
@@ -106,7 +111,7 @@ def test_upgrade_rollback_and_finalization_lose_no_gift(own_host, options):
     old, new = [options.old, *options.via][-1], options.programs
     level = feature_level(own_host, new)
     assert feature_level(own_host, old) == level - 1, "the last of --old and --via must have the previous feature level"
-    sandbox = Sandbox(own_host).start()
+    sandbox = Sandbox(own_host).start("--keep", "1000000")
     mail = {name: sandbox.settings[name] for name in ("mail", "notifications")}
     cluster = Cluster(own_host, programs=old).configure(mail, certificates=True).bootstrap()
     cluster.lift_mail_quota()
@@ -129,6 +134,7 @@ def test_upgrade_rollback_and_finalization_lose_no_gift(own_host, options):
             await_pending_jobs(cluster)
             switch_back_and_forth(cluster, old, new)
             finalize(cluster, level)
+            assert not receipt_mails(sandbox), "the old release's mail must stay pending through the upgrade"
             cluster.run("galactl config set effects run")
             refuse_old_program(cluster, old, new)
         finally:

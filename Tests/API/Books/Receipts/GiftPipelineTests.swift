@@ -1,5 +1,6 @@
 import Domain
 import DomainHarness
+import HTTPTypes
 import KVStore
 import ModelStore
 import Testing
@@ -36,6 +37,18 @@ import Testing
         let workers = JobWorkers(platform.services, JobHandlers(handlers), .init(sleep: { _ in }))
         try await PartitionWorker(Home.all, workers, isTakingOver: false).drain()
         return await workers.counts
+    }
+
+    private static func jobs(_ kind: String, _ world: CharityWorld) async throws -> [StoredJob] {
+        let wanted = try #require(await world.server.platform.work.workers.handlers.kinds.first { $0.name == kind })
+        return try rows("jobs", world).map { try StoredJob($0.key, $0.entry) }
+            .filter { $0.place.kind == wanted.rawValue }
+    }
+
+    /// Runs one batch, and none of the jobs that it schedules.
+    private static func commit(_ batch: [StoredJob], _ world: CharityWorld) async {
+        let platform = world.server.platform
+        await PartitionWorker(Home.all, platform.work.workers, isTakingOver: false).commit(batch, platform.services.now)
     }
 
     private static func receiptMails(_ world: CharityWorld) -> Int {
@@ -125,6 +138,72 @@ import Testing
             try await Self.runJobs(world)
             try await Self.expectNumbers(9, world)
             #expect(Self.receiptMails(world) == 9)
+        }
+    }
+
+    /// A node of level 4 would end a `gifts-received` job without releasing its mails.
+    @Test(arguments: [false, true]) func aMailWaitsForItsNumberOnlyAfterTheUpgrade(isUpgraded: Bool) async throws {
+        try await CharityWorld.runWithRegister { world in
+            if !isUpgraded { world.server.backend.level = 4 }
+            try await Self.give(0..<2, world)
+            let earlier = try await Self.jobs("mail", world).count
+            try await Self.commit(Self.jobs("donation-settled", world), world)
+            #expect(try await Self.jobs("mail", world).count - earlier == (isUpgraded ? 0 : 2))
+            world.server.backend.level = .newest
+            try await Self.runJobs(world)
+            #expect(Self.receiptMails(world) == 2)
+        }
+    }
+
+    @Test func aBatchFromBeforeASplitRepeatsNoJobThatTheNextWorkerHasRun() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await Self.give(0..<4, world)
+            for kind in ["donation-settled", "gifts-received"] {
+                let batch = try await Self.jobs(kind, world)
+                await Self.commit([try #require(batch.last)], world)
+                await Self.commit(batch, world)
+                #expect(try await Self.jobs(kind, world).isEmpty)
+            }
+            try await Self.runJobs(world)
+            try await Self.expectNumbers(4, world)
+            #expect(Self.receiptMails(world) == 4)
+        }
+    }
+
+    @Test func aDonorWhoIsErasedWhileTheirMailIsHeldIsNeitherMailedNorNamed() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let donors = try await Self.give(0..<2, world)
+            try await Self.commit(Self.jobs("donation-settled", world), world)
+            try #require(try await world.client.send(.delete, "/v1/users/\(donors[0].id)").status == 204)
+            #expect(try await Self.runJobs(world).failed == 0 && Self.receiptMails(world) == 1)
+            let stored = (Self.rows("donor-records", world) + Self.rows("donor-words", world)).flatMap { row in
+                if case .bytes(let value) = row.entry.content { row.key + value } else { row.key }
+            }
+            let text = String(decoding: stored, as: UTF8.self).lowercased()
+            #expect(donors.map { text.contains($0.username) } == [false, true])
+        }
+    }
+
+    @Test func aGiftToTwoOrganizationsIsMailedOnce() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let donor = try await world.client.user("berta")
+            let other = try await world.create("/v1/events", #"{"name": "Wells", "currency": "USD"}"#)
+            let topUp = #"{"amount": 300, "currency": "USD", "source": "tok_ok"}"#
+            try await world.create("/v1/wallet/top-ups", topUp, as: donor)
+            let gift = """
+                {"allocations": [{"eventId": "\(world.event)", "amount": 100}, {"eventId": "\(other)", "amount": 200}], \
+                "currency": "USD", "source": {"type": "wallet"}}
+                """
+            try await world.create("/v1/donations", gift, as: donor)
+            try await Self.commit(Self.jobs("donation-settled", world), world)
+            let jobs = try await Self.jobs("gifts-received", world)
+            try #require(jobs.count == 2)
+            for job in jobs {
+                await Self.commit([job], world)
+                try await Self.runJobs(world, only: ["mail"])
+            }
+            #expect(try await Self.jobs("mail", world).isEmpty && Self.receiptMails(world) == 1)
+            try await Self.expectNumbers(1, world)
         }
     }
 
