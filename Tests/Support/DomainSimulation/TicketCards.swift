@@ -61,6 +61,11 @@ final class TicketCards: Sendable {
         }
     }
 
+    /// Decides an intent that waits for its payer at their bank.
+    func authenticate(_ intent: String, isWilling: Bool, at now: Instant) {
+        _ = sandbox.with { $0.perform(.act(intent: intent, isWilling: isWilling), at: Int64(now.milliseconds)) }
+    }
+
     /// Compares the ledger with the gateway.
     ///
     /// - Returns: The difference, or an empty string.

@@ -96,6 +96,21 @@ struct TicketStaff: Sendable {
         }
     }
 
+    /// The sponsors whose bank asks for a confirmation give or refuse it. An order has no hold whose expiry would end the
+    /// payment, which would wait for half an hour.
+    func authenticate(_ orders: [Order], _ cards: TicketCards) async throws {
+        for order in orders {
+            let isWilling = cluster.draw(2) == 0
+            let isCounted = try await client.call("the bank of \(order.id)") { node in
+                let payment = try await node.tickets.reservations.reservation(order.id, for: order.holder).payment
+                guard let intent = payment?.intent, payment?.nextAction != nil else { return false }
+                cards.authenticate(intent, isWilling: isWilling, at: node.database.estimatedNow.instant)
+                return true
+            }
+            if isCounted == true { cluster.count("late confirmations") }
+        }
+    }
+
     /// Each sale, and the event's sums, must have exactly the money that was recorded.
     func audit(_ orders: [Order]) async throws {
         var due: Int64 = 0

@@ -80,7 +80,7 @@ package final class TicketWorkload: ServiceWorkload {
             return orders
         }
         cards.stopFaults()
-        try await close(client, sale)
+        try await close(client, sale) { try await staff.authenticate(orders, cards) }
         try await staff.audit(orders)
     }
 
@@ -175,7 +175,7 @@ package final class TicketWorkload: ServiceWorkload {
 
     // MARK: Closing
 
-    private func close(_ client: TicketClient, _ sale: TicketSale) async throws {
+    private func close(_ client: TicketClient, _ sale: TicketSale, sponsors: () async throws -> Void) async throws {
         let cluster = client.cluster
         for user in users + [lastUser] { try await waitForMoney(of: user, client) }
         try await TicketBuyer(user: lastUser, client: client, sale: sale).buyAfterFaults()
@@ -189,7 +189,7 @@ package final class TicketWorkload: ServiceWorkload {
             cluster.count("events cancelled")
             try await TicketBuyer(user: lastUser, client: client, sale: sale).expectNoSale()
         }
-        try await waitUntilSettled(client, sale)
+        try await waitUntilSettled(client, sale, sponsors)
         for user in users + [lastUser] { try await audit(user, client) }
         if let report = try await client.call("the last verification", { try await Verification($0.database).run() }) {
             judge(report, cluster)
@@ -233,10 +233,15 @@ package final class TicketWorkload: ServiceWorkload {
     }
 
     /// Waits until no place is held or kept for the waitlist, and a cancelled event has no paid reservation.
-    private func waitUntilSettled(_ client: TicketClient, _ sale: TicketSale) async throws {
+    private func waitUntilSettled(
+        _ client: TicketClient,
+        _ sale: TicketSale,
+        _ sponsors: () async throws -> Void
+    ) async throws {
         let cluster = client.cluster
         let (began, users, isCancelled) = (cluster.elapsed, users + [lastUser], isCancelled)
         while true {
+            try await sponsors()
             try await cards.deliver(cluster)
             let open = try await client.call("what is held") { node in
                 let places = try await node.tickets.types.availability(of: sale.event).capacity
