@@ -71,6 +71,8 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--kill", action="store_true", help="kill the node with the timestamp oracle halfway")
     parser.add_argument("--rate", type=int, default=plan.gateway_rate, help="the gateway's limit, in calls a second")
     parser.add_argument("--endpoint-rate", type=int, default=plan.endpoint_rate, help="its limit for each endpoint")
+    parser.add_argument("--rivals", type=int, help="confine the nodes to one core, with so many busy processes")
+    parser.add_argument("--one-leader", action="store_true", help="let one node lead all partitions")
     parser.add_argument("--flood", action="store_true", help="also measure beside an application's flood")
     options = parser.parse_args()
     if options.flood and not shutil.which("wrk"):
@@ -87,6 +89,7 @@ def main() -> None:
     options = parse_options()
     rates = {"gateway_rate": options.rate, "endpoint_rate": options.endpoint_rate}
     plan = appeals.Plan(options.guests, options.seconds, options.typing, options.nodes, options.kill, **rates)
+    plan = dataclasses.replace(plan, rivals=options.rivals, has_one_leader=options.one_leader)
     print(untyped_peers.describe_machine(), plan, sep="\n", flush=True)
     runs = collections.defaultdict(list)
     plans = {"": plan}

@@ -43,6 +43,10 @@ class Plan:
     endpoint_rate: int = 25
     # To each node, of an application that floods its namespace throughout the measurement.
     flood_connections: int = 0
+    # Confines the nodes to one core, which they share with so many busy processes.
+    rivals: int | None = None
+    # Drains all nodes but the first, which then leads every partition.
+    has_one_leader: bool = False
 
 
 async def until(condition, seconds):
@@ -83,7 +87,10 @@ class Appeal:
             if not await until(lambda: all(guest.shown_count == 0 for guest in self.guests), 60):
                 raise Failed("not every guest could open the live totals")
             flood = self.plan.flood_connections and Flood(site.cluster, self.plan.flood_connections)
+            if self.plan.rivals is not None:
+                site.starve(self.plan.rivals)
             await self.measure()
+            site.end_rivals()
             if flood:
                 self.figures |= await asyncio.to_thread(flood.stop)
             self.violations = await asyncio.to_thread(lambda: list(self.check()))

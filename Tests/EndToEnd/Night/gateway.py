@@ -37,11 +37,15 @@ class Gateway:
         self.endpoints = collections.defaultdict(lambda: TokenBucket(endpoint_rate))
         # Both by endpoint. The calls include the refused ones.
         self.calls, self.refused = collections.Counter(), collections.Counter()
+        # The event loop holds its tasks only weakly.
+        self.relays = set()
 
     async def listen(self):
         return await asyncio.start_server(self.relay, "127.0.0.1", self.port, backlog=1024)
 
     async def relay(self, reader, writer):
+        self.relays.add(task := asyncio.current_task())
+        task.add_done_callback(self.relays.discard)
         with contextlib.closing(writer), contextlib.suppress(OSError, EOFError, asyncio.CancelledError):
             while True:
                 request = await wire.read(reader)

@@ -2,6 +2,7 @@
 
 import collections
 import json
+import os
 import re
 
 import clusters
@@ -28,7 +29,7 @@ class Site:
         self.mail = host.cleanup.enter_context(mailsink.MailSink())
         self.cluster = Cluster(host, size=plan.nodes)
         self.tls = self.cause = self.cause_url = self.is_paced = self.owner = self.charity = None
-        self.last_counts = {}
+        self.last_counts, self.rivals = {}, []
 
     def start(self):
         port, callback_port = reserve_port(), reserve_port()
@@ -45,6 +46,20 @@ class Site:
         self.tls = nginx.start(self.host, self.cluster, port, callback_port)
         self.open_cause()
         self.cause_url = f"{url}/causes/{self.cause}"
+        if self.plan.has_one_leader:
+            for node in list(self.cluster)[1:]:
+                self.cluster.galactl("node", "drain", node.id)
+
+    def starve(self, rivals):
+        core = str(min(os.sched_getaffinity(0)))
+        for node in self.cluster:
+            self.host.run(["taskset", "--all-tasks", "--pid", "--cpu-list", core, node.process.pid])
+        spin = ["taskset", "--cpu-list", core, "sh", "-c", "while :; do :; done"]
+        self.rivals = [self.host.spawn(spin) for _ in range(rivals)]
+
+    def end_rivals(self):
+        for rival in self.rivals:
+            rival.kill()
 
     def open_cause(self):
         olga = Client(self.cluster).sign_up("olga")

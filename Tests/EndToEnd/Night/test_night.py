@@ -12,6 +12,9 @@ from harness import say
 from .appeal import Appeal, Plan
 
 MAX_CALLS_PER_GIFT = 3
+# With these, requests wait for seconds on a slow host.
+RIVALS = 8
+STARVED_LIMITS = {"gateway calls per gift": 2.2, "log entries per gift": 9, "transactions per gift": 7}
 # Whether a return page or a callback asks first is a race, so no two nights have the same number of calls.
 CALLS_TOLERANCE = 1.05
 
@@ -49,6 +52,12 @@ def test_one_node_serves_the_hall(on_one_node):
 
 def test_one_of_three_nodes_is_killed_halfway(own_host, plan):
     check(run(own_host, dataclasses.replace(plan, kills=True)))
+
+
+def test_starved_nodes_do_no_more_work_for_a_gift(own_host, plan):
+    starved = run(own_host, dataclasses.replace(plan, rivals=RIVALS))
+    check(starved)
+    assert not [name for name, limit in STARVED_LIMITS.items() if starved.figures[name] > limit]
 
 
 def test_a_third_of_the_gateways_rate_causes_no_more_calls(on_one_node, own_host, plan):
