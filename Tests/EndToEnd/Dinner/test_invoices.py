@@ -7,7 +7,8 @@ from harness import check
 from Pages.sample import Person, moment
 from Pages.steps import GOOD, PHONE, enter_card, mailed_link, mails_to, payer, reach_card_page, wait_for_heading
 
-SPONSOR, BUYER = "priya@example.org", "colin@example.org"
+# The trial's tests share an outbox, so no other one may use these.
+SPONSOR, BUYER = "priya@acme.example", "colin@cox.example"
 
 
 def attached(mail, prefix, options):
