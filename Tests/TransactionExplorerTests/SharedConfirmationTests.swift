@@ -34,6 +34,24 @@ import Testing
         #expect(script.outcome(of: "S") == nil && script.isPossible("confirmed: S reads at P1"))
     }
 
+    /// A job worker polls dozens of ranges of one partition at the same timestamp.
+    @Test mutating func theRangesOfOnePollShareAConfirmation() throws {
+        try script.play("time for R to begin")
+        var leader = script.world.sites[0].leader.participant
+        let (now, contents) = (script.world.moment, script.world.contents(0, isDeposed: false))
+        let through = try #require(script.start(of: "R"))
+        let polls = ["a", "b"].map { name in
+            let range = KeyRange(key(name), key(name) + [0])
+            let limit = ScanLimit(entries: 1, bytes: 1)
+            return PartitionRequest.changes(ChangesRequest(range: range, after: .zero, through: through, limit: limit))
+        }
+        let first = leader.receive(polls[0], now: now, contents: contents)
+        #expect(!leader.sharesConfirmation(first))
+        leader.confirmed(first, now: now, contents: contents)
+        let second = leader.receive(polls[1], now: now, contents: contents)
+        #expect(leader.sharesConfirmation(second))
+    }
+
     @Test mutating func noneIsSharedAfterAProposalIsLost() throws {
         try script.play(
             """

@@ -55,6 +55,7 @@ extension Participant {
         switch requests[number]?.body {
         case .read(_, let timestamp, _)?: timestamp
         case .scan(_, let timestamp, _)?: timestamp
+        case .changes(let request)?: request.through
         default: nil
         }
     }
