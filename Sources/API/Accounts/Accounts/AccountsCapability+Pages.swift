@@ -8,7 +8,8 @@ extension AccountsCapability: PageProvider {
 extension MenuEntry {
     static let overview = MenuEntry(trKey("Overview"), "/me", in: .account, rank: 0)
     static let invitations = MenuEntry(trKey("Invitations"), "/me/invitations", in: .account, rank: 45) { context in
-        try await context.hasAny { try await Invitations(context.platform.registry).list(of: $0, $1) }
+        guard let user = context.actor?.user else { return false }
+        return try await Invitations(context.platform.registry).mayExist(for: user)
     }
     static let settings = MenuEntry(
         trKey("Settings"),

@@ -65,6 +65,17 @@ package struct Invitations: Sendable {
         }.collect(limit: page.limit)
     }
 
+    /// Returns false if a user has no open invitation. It examines one page of each kind, so it also returns true for
+    /// a user with more records than that.
+    package func mayExist(for user: UserID) async throws -> Bool {
+        let snapshot = try await services.database.snapshot()
+        for source in Invitation.Kind.allCases.compactMap({ sources[$0] }) {
+            let page = try await source.invitations(of: user, PageRequest(limit: 50), in: snapshot)
+            if !page.items.isEmpty || page.next != nil { return true }
+        }
+        return false
+    }
+
     /// A cursor is the index of a kind, followed by the cursor of its source.
     private func entries(of user: UserID, _ page: PageRequest, _ snapshot: Snapshot) async throws -> Page<Entry> {
         let (index, inner) = (page.after?.first ?? 0, Array(page.after?.dropFirst() ?? []))
