@@ -67,7 +67,8 @@ let capabilities: [Target] = [
     .capability(
         "Documents",
         uses: [
-            "Accounts", "Calendar", "Donations", "Donors", "Events", "Ledger", "Notifications", "Payments", "Tickets",
+            "Accounts", "Calendar", "Charities", "Donations", "Events", "Ledger", "Notifications", "Payments",
+            "Tickets",
         ]
     ),
     .capability("PersonalData", uses: ["Accounts"]),

@@ -3,7 +3,8 @@
 
 Each build runs one node with the same data: imported gifts, ticket holders and support cases. One user, who is an
 owner, an agent and an admin, follows all links. Each kind of page is then requested from both nodes in turn. The table
-shows the median of the rounds, for the pages that slowed most. The import's time includes its jobs.
+shows the median of the rounds, for the pages that slowed most. An import's time includes its preview and its
+jobs. It is measured in a young organization, and again once that has ten times as many gifts as a file has rows.
 
 Exit codes: 0, measured; 2, the measurement could not run.
 """
@@ -28,6 +29,7 @@ STARTS = ["/me", "/organize", "/support", "/console", "/meetings", "/reports"]
 # Downloads, streams and public pages.
 SKIPPED = re.compile(r"^/(v1|assets|docs|causes|sign-|metrics)|\.\w+$|/(feed|export)")
 REQUESTS = 5
+HISTORY = 10
 
 
 class Node(lists.Node):
@@ -50,10 +52,10 @@ class Node(lists.Node):
         self.grow(200)
         self.sign_in()
 
-    def import_gifts(self, first: int, count: int) -> float:
+    def import_gifts(self, first: int, count: int, days_ago: int = 0) -> float:
         """Returns the milliseconds of processor time for a row. Each donor has three."""
-        today = pages.in_days(0)[:10]
-        rows = [f"{lists.donor(n // 3)},d{n // 3}@example.org,25,{today},{n}\n" for n in range(first, first + count)]
+        day = pages.in_days(-days_ago)[:10]
+        rows = [f"{lists.donor(n // 3)},d{n // 3}@example.org,25,{day},{n}\n" for n in range(first, first + count)]
         headers = {"Authorization": f"Bearer {self.organizer}", "Content-Type": "text/csv"}
         file = "".join(["Name,Email,Amount,Date,Reference\n", *rows]).encode()
         before = self.processor_seconds()
@@ -90,6 +92,23 @@ class Node(lists.Node):
         return (self.processor_seconds() - before) * 1000 / REQUESTS
 
 
+def measure_imports(nodes: list[Node], rounds: int, rows: int) -> dict[str, list[list[float]]]:
+    """Returns the time for a row on each node, in each round."""
+
+    def run(first: int, count: int = rows, days_ago: int = 0) -> list[float]:
+        return [node.import_gifts(first * rows, count, days_ago) for node in nodes]
+
+    young = [run(n) for n in range(rounds)]
+    history = max(HISTORY, rounds)
+    if history > rounds:
+        run(rounds, (history - rounds) * rows)
+    return {
+        "an imported row": young,
+        f"the same after {history} files, from new donors": [run(history + n) for n in range(rounds)],
+        f"the same after {history} files, from known donors": [run(n, days_ago=30) for n in range(rounds)],
+    }
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(
         description=__doc__,
@@ -100,6 +119,7 @@ def main() -> None:
     parser.add_argument("--binaries", default=str(peers.ROOT / ".build/release"), help="directory with the new ones")
     parser.add_argument("--rounds", type=int, default=5, help="measurements of each page, and imports")
     parser.add_argument("--rows", type=int, default=3_000, help="rows of each import")
+    parser.add_argument("--only-imports", action="store_true", help="measure no pages")
     parser.add_argument("--top", type=int, default=10, help="number of pages to show")
     parser.add_argument("--port", type=int, default=27000, help="base port; the next 31 are used")
     options = parser.parse_args()
@@ -113,8 +133,8 @@ def main() -> None:
             stack.callback(node.end)
             node.seed()
         rounds = range(options.rounds)
-        imports = [[node.import_gifts(n * options.rows, options.rows) for node in nodes] for n in rounds]
-        paths = [node.crawl() for node in nodes]
+        imports = measure_imports(nodes, options.rounds, options.rows)
+        paths = [{} if options.only_imports else node.crawl() for node in nodes]
         samples = {
             kind: [[node.milliseconds(found[kind]) for node, found in zip(nodes, paths, strict=True)] for _ in rounds]
             for kind in sorted(paths[0].keys() & paths[1].keys())
@@ -127,10 +147,10 @@ def main() -> None:
     slowest = sorted(times.items(), key=lambda item: item[1][0] - item[1][1])[: options.top]
     print(f"Milliseconds of processor time, {len(times)} kinds of pages")
     rows = [
-        [name, f"{old:.3f}", f"{new:.3f}", f"{new - old:+.3f}"]
-        for name, (old, new) in [("an imported row", medians(imports)), *slowest]
+        [name, f"{old:.3f}", f"{new:.3f}", f"{new - old:+.3f}", f"{new / old - 1:+.0%}"]
+        for name, (old, new) in [*((name, medians(pairs)) for name, pairs in imports.items()), *slowest]
     ]
-    lists.untyped_donations.table(["work", "old", "new", "change"], rows, texts={"work"})
+    lists.untyped_donations.table(["work", "old", "new", "change", "relative"], rows, texts={"work"})
     for kind in sorted(paths[0].keys() ^ paths[1].keys()):
         print(f"Only one build links to {kind}")
 

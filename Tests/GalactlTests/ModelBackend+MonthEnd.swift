@@ -5,6 +5,7 @@ import Testing
 
 @testable import DomainCharities
 @testable import DomainDonors
+@testable import DomainLedger
 @testable import DomainPayments
 
 extension ModelBackend {
@@ -22,7 +23,16 @@ extension ModelBackend {
         )
         var payout = GatewayPayout("po_sample", gift.money, created: gift.recordedAt)
         payout.transfers = [1]
+        var fee = BalanceEntry(
+            BalanceTransaction(id: "txn_sample", created: gift.recordedAt, source: .fee, settled: nil)
+        )
+        let transfer = try #require(try contents.map { try ScannedEntry($0) }.first { $0.table == .transfers })
+        (fee.outcome, fee.transfers) = (.booked, [try transfer.record(Transfer.self).id])
         _ = try await Database(self).transact { txn in
+            var progress = try await txn.record(at: ReconciliationKeys.progress)?.record ?? ReconciliationProgress()
+            progress.totals.add(fee)
+            txn.put(progress, at: ReconciliationKeys.progress)
+            try await txn.insert(fee)
             try await Bookkeeper(of: gift.organization, in: txn).save(deposit, replacing: nil)
             try await txn.insert(payout)
         }

@@ -10,6 +10,7 @@ import Testing
 @testable import DomainDispatch
 @testable import DomainDonors
 @testable import DomainMeetings
+@testable import DomainPayments
 @testable import DomainSupport
 @testable import DomainTickets
 @testable import GalactlKit
@@ -42,6 +43,11 @@ import Testing
             gift.isSummed = true
             if after[row.keyBytes] == .bytes(gift.encoded) { changed.removeAll { $0.key == row.keyBytes } }
         }
+        // The reconciliation has learned when the ledger began.
+        let index = try #require(changed.firstIndex { $0.key == ReconciliationKeys.progress.bytes })
+        let old: ReconciliationProgress = try ScannedEntry(changed.remove(at: index)).record()
+        let new = try await database.snapshot().record(ReconciliationProgress.self, at: ReconciliationKeys.progress)
+        #expect(new?.record.begin != nil && new?.record.cursor == old.cursor && new?.record.totals == old.totals)
         // The one helper who has taken an order has thereby accepted their engagement.
         try #require(changed.count == 1, "\(changed.map { Verification.text($0.key) })")
         var engagement: Engagement = try ScannedEntry(changed[0]).record()
@@ -139,6 +145,12 @@ import Testing
             )
             void.voidedAt = now
             try await txn.insert(void)
+            var refunded = offline
+            (refunded.importID, refunded.refunds) = (
+                GiftImportID(1), [.init(date: offline.date, amount: 1, recordedAt: now)]
+            )
+            refunded.refunds[0].isByHand = true
+            try await txn.save(refunded, replacing: offline)
         }
     }
 

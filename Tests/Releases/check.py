@@ -14,7 +14,7 @@ import subprocess
 import sys
 import time
 
-from promises import backups, books, homes, libraries, openapi, site, surface, symbols
+from promises import backups, books, closed, homes, libraries, openapi, site, surface, symbols
 from promises.comparison import Comparison
 from promises.folder import Folder, label
 
@@ -102,6 +102,12 @@ def check_site(folder, programs):
     return report(folder, "site", breaks), compared
 
 
+def check_closed(folder, programs):
+    with folder.upgraded(programs) as (player, _):
+        breaks, compared = closed.breaks(folder, player)
+    return report(folder, "closed", breaks), compared
+
+
 def check_backup(folder, programs):
     return replay(folder, folder.restored(programs))
 
@@ -151,6 +157,7 @@ CHECKS = {
     "data": (check_data, "start.json"),
     "follower": (check_follower, "start.json"),
     "books": (check_books, "start.json"),
+    "closed": (check_closed, closed.FILE),
     "site": (check_site, "tables.json"),
 }
 

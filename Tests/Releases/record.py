@@ -16,6 +16,7 @@ import time
 
 from promises import (
     backups,
+    closed,
     commands,
     contents,
     coverage,
@@ -230,6 +231,7 @@ def record_additions(folder, programs):
     folder.write("commands", backups.history_commands())
     folder.write("restore", backups.steps("backups", contents.log_ins(ADDED_USERS)))
     record_responses(folder, programs)
+    closed.record(folder, programs)
 
 
 def record_everything(folder, programs):

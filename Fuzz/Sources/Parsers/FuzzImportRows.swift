@@ -22,10 +22,10 @@ enum FuzzImportRows: FuzzTarget {
             var layout = try? ImportLayout(
                 detectingIn: bytes,
                 isWhole: true,
-                rules: ImportRules(timeZone: "America/New_York")
+                rules: ImportRules(timeZone: "America/New_York", isPlanned: true)
             )
         else { return }
-        var text = CSVRows(delimiter: layout.delimiter, at: layout.start)
+        var text = CSVRows(delimiter: layout.delimiter, encoding: layout.encoding, at: layout.start)
         text.append(bytes.dropFirst(layout.start.offset), isLast: true)
         let rows = Array(AnyIterator { text.next() })
         var columns = ColumnSurvey(ImportRowReader(layout, in: currency, at: now))

@@ -26,6 +26,7 @@ extension CharitiesCapability {
             content.organization = mail.organization
             content.documents = [MailDocument(kind: MailDocument.statement, id: mail.subject.id)]
             if mail.user?.isGuest == false { content.paragraphs = [site + "/me/statements"] }
+            if mail.text("enclosures") != nil { content.paragraphs.insert(enclosureLine(in: mail.language), at: 0) }
         case Notices.receiptCopy.rawValue, Notices.receiptCancelled.rawValue:
             guard let sender = mail.organization, try await !mail.snapshot.isSuspended(sender) else { return nil }
             content.organization = sender
@@ -40,6 +41,15 @@ extension CharitiesCapability {
         default: break
         }
         return content
+    }
+
+    private static func enclosureLine(in language: Language) -> String {
+        language.choose(
+            en: "The attached file also has your tax receipts.",
+            de: "Die beiliegende Datei enthält auch Ihre Belege für die Steuer.",
+            es: "El archivo adjunto incluye también sus recibos fiscales.",
+            fr: "Le fichier joint contient aussi vos reçus fiscaux."
+        )
     }
 
     private static func frequencyLine(in language: Language) -> String {
@@ -61,6 +71,7 @@ extension CharitiesCapability: MailDecorator {
         guard let user = mail.user else { return }
         if mail.notice.name == "donation-receipt" {
             content.documents.append(MailDocument(kind: MailDocument.receipt, id: mail.subject.id))
+            if let note = try await giftAidNote(for: mail) { content.paragraphs.append(note) }
             if !user.isGuest {
                 let link = "\(mail.settings.siteURL)/me/gifts/\(mail.subject.id)"
                 content.paragraphs.append(giftLine(in: mail.language) + "\n" + link)

@@ -6,5 +6,6 @@ extension CharitiesCapability: CarryOverProvider {
             + CarriedTable.unchanged("organization-profiles", "organization-texts", "organization-logos")
             + CarriedTable.unchanged("organization-slugs", "organization-bank-accounts", "organizer-news-subscriptions")
             + CarriedTable.unchanged("receipt-settings", "account-codes", "start-pages", "start-page-files")
+            + CarriedTable.unchanged("receipt-signatures")
     }
 }

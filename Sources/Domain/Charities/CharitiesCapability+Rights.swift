@@ -6,10 +6,14 @@ extension CharitiesCapability: RightsProvider {
         Grant("team-invitations", endsWith: [.block, .removal, .hiding], jobs: [TeamInvitationJob.kind]),
         Grant("organization-pages", endsWith: [.block, .hiding]),
         Grant("income-digests", endsWith: [.block, .removal], jobs: [OrganizerDigest.kind]),
-        Grant("statement-mailings", endsWith: [.block, .removal, .hiding], jobs: [StatementMailingStep.kind]),
+        Grant(
+            "statement-mailings",
+            endsWith: [.block, .removal, .hiding],
+            jobs: [StatementMailingStep.kind, YearEndStep.kind]
+        ),
         Grant("setup-links", endsWith: [.block, .removal]),
         Grant("receipt-mails", endsWith: [.hiding], jobs: [ReceiptMail.kind]),
     ]
 
-    package static let unconditionalJobs: [JobKind] = [DonorBookChanged.kind]
+    package static let unconditionalJobs: [JobKind] = [Rebooking.kind, DonorBookChanged.kind]
 }

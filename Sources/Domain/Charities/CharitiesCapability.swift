@@ -1,6 +1,7 @@
 internal import DomainAccounts
 package import DomainCore
 package import DomainDonations
+internal import DomainDonors
 internal import DomainEvents
 package import DomainNotifications
 internal import KVStore
@@ -17,14 +18,20 @@ package enum CharitiesCapability: NotificationProvider {
             jobHandlers: [TeamInvitationJob.handler(notifier)]
         )
         registry.add(OrganizerAlerts(services), jobHandlers: [OrganizerDigest.collector(), OrganizerDigest.sender()])
-        let receipts = Receipts(services: services, notifications: notifier.settings)
+        let receipts = Receipts(services: services, notifications: notifier.settings, quotas: registry[Quotas.self])
         registry.add(
             receipts,
-            jobHandlers: [DonorBookChanged.handler, ReceiptMail.handler(notifier)]
+            jobHandlers: [
+                DonorBookChanged.handler, ReceiptMail.handler(notifier),
+                Rebooking.handler(registry[OfflineGifts.self], services),
+            ]
         )
         registry.add(
             YearlyStatements(services, hasMail: notifier.settings.hasMail),
-            jobHandlers: [StatementMailingStep.handler(notifier, receipts)]
+            jobHandlers: [
+                StatementMailingStep.handler(notifier, receipts),
+                YearEndStep.handler(notifier, receipts, registry[DonorDirectory.self]),
+            ]
         )
     }
 

@@ -23,11 +23,19 @@ struct CharityRule: VerificationRule {
             ]
         case .statementMailings:
             let id = OrganizationID(try key.number())
-            guard try key.byte() == 1 else {
-                try item.require(item.record(StatementMailing.self).key)
+            let part = try key.byte()
+            if part == 0 || part == 2 {
+                try item.require(part == 0 ? item.record(StatementMailing.self).key : item.record(YearEnd.self).key)
                 return []
             }
             let year = Int(clamping: try key.number())
+            if part == 3 {
+                return [
+                    Expectation("organization", YearEnd.key(id, year: year), "the year end of \(id)") { (_: YearEnd) in
+                        true
+                    }
+                ]
+            }
             return [
                 Expectation("organization", StatementMailing.key(id, year: year), "the running mailing of \(id)") {
                     (mailing: StatementMailing) in mailing.phase != .finished

@@ -13,7 +13,7 @@ extension CharitiesCapability {
     package static let tables: [any DeclaredTables] = [
         TeamInvitation.table, Receipt.table, ReceiptSeries.table, ReceiptSettings.table, PrivateReceipt.table,
         BookTables(), GiftAidDeclaration.table, GiftAidSchedule.table, GiftAidExclusion.table,
-        SetupLink.table, SaleInvoice.table,
+        SetupLink.table, ReceiptSignature.table, SaleInvoice.table,
         profilePart(1, "organization-profiles", OrganizationProfile.self),
         profilePart(2, "organization-texts", OrganizationTexts.self),
         profilePart(3, "organization-bank-accounts", SavedBankAccount.self),
@@ -73,6 +73,22 @@ extension CharitiesCapability {
             value: .record(StatementRecipient.self),
             personalData: .none,
             where: .byte(1...1, at: 8)
+        ),
+        TableDeclaration(
+            .statementMailings,
+            "year-ends",
+            key: "organization │ 2 │ year",
+            value: .record(YearEnd.self),
+            personalData: .none,
+            where: .byte(2...2, at: 8)
+        ),
+        TableDeclaration(
+            .statementMailings,
+            "year-end-donors",
+            key: "organization │ 3 │ year │ queued or listed │ donor",
+            value: .record(YearEndRow.self),
+            personalData: .none,
+            where: .byte(3...3, at: 8)
         ),
     ]
 

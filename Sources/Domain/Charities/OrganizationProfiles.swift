@@ -1,5 +1,6 @@
 package import DomainAccounts
 package import DomainCore
+internal import DomainDonors
 internal import DomainEvents
 internal import DomainNotifications
 internal import KVStore
@@ -71,6 +72,7 @@ package struct OrganizationProfiles: Sendable {
     ) async throws -> Details {
         try await services.requireOwner(of: id, actor, txn)
         if draft.needsSitesLevel, txn.level < .sites { throw DomainError.upgradeNotFinished }
+        if draft.language != nil, txn.level < .donorLanguages { throw DomainError.upgradeNotFinished }
         let name = try await txn.organization(id)?.name ?? ""
         let old = try await txn.profile(of: id)
         let oldTexts = try await txn.record(OrganizationTexts.self, at: OrganizationTexts.key(id))?.record
@@ -85,6 +87,7 @@ package struct OrganizationProfiles: Sendable {
         (texts.privacyNotice, texts.terms) = (draft.privacyNotice, draft.terms)
         (profile.hasRefundPolicy, texts.refundPolicy) = (draft.refundPolicy != nil, draft.refundPolicy)
         (profile.color, profile.country, profile.currency) = (draft.color, draft.country, draft.currency)
+        profile.language = draft.language?.rawValue
         if let slug = draft.slug {
             guard try await take(slug, for: id, &profile, txn) else { throw DomainError.slugOfOtherOrganization }
         } else if profile.slug == nil, let stem = OrganizationSlug.text(String(name.prefix(50))) {

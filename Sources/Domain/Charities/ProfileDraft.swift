@@ -1,6 +1,7 @@
 package import DomainAccounts
 internal import DomainCalendar
 package import DomainCore
+package import DomainNotifications
 
 /// The parts of a profile that its owners type.
 package struct OrganizationProfileDraft: Hashable, Sendable {
@@ -21,6 +22,7 @@ package struct OrganizationProfileDraft: Hashable, Sendable {
     package var color: BrandColor?
     package var country: String?
     package var currency: Currency?
+    package var language: Language?
 
     var needsSitesLevel: Bool { refundPolicy != nil || color != nil || country != nil || currency != nil }
 

@@ -36,7 +36,8 @@ extension Commitments {
             else { throw DomainError(.conflict, "already-attached", "This gift already pays somebody’s promise.") }
             if instalment.gift.isOffline {
                 let key = OfflineGift.key(OfflineGiftID(giftID), of: event.organizationID)
-                if try await txn.record(OfflineGift.self, at: key)?.record.isVoid ?? true { throw Self.unknownGift }
+                let gift = try await txn.record(OfflineGift.self, at: key)?.record
+                guard let gift, !gift.isVoid, gift.event == eventID else { throw Self.unknownGift }
             }
             var own = old
             own.apply(instalment, to: try old.choosing(chosen).map(\.id), at: txn.level)

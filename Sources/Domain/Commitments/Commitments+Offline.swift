@@ -19,6 +19,10 @@ extension Commitments {
         package var reference: String?
         /// The payer. Nil for the person's name.
         package var name: String?
+        /// The payer's postal address.
+        package var address: String?
+        package var isCompany = false
+        package var terms = TaxTerms.plain
         package var sendsReceipt = false
 
         package init(for commitments: [CommitmentID], method: OfflineGift.Method, date: CalendarDate) {
@@ -56,8 +60,10 @@ extension Commitments {
                 let reason = "An offline gift was already recorded for this commitment."
                 throw DomainError(.conflict, "already-paid", reason)
             }
-            let isOwn = name.searchable == person.ownName?.searchable
-            let isTheirs = isOwn || payment.sendsReceipt && person.promiser.user?.isGuest == true
+            // A company of the same name must not turn the person's own record into a company's.
+            let hasOwnName = name.searchable == person.ownName?.searchable
+            let isOwn = hasOwnName && !payment.isCompany
+            let isTheirs = isOwn || !hasOwnName && payment.sendsReceipt && person.promiser.user?.isGuest == true
             // The person's address must stay in a record that their erasure finds, but an account's has only one name.
             // Another payer's receipt therefore goes to the account. Older nodes can mail it only to the payer's contact.
             let mailsAccount = payment.sendsReceipt && !isTheirs && person.email != nil && txn.level >= .promiseBalances
@@ -69,6 +75,9 @@ extension Commitments {
                 donor: ContactDetails(name: name, email: isTheirs || mailsDonor ? person.email : nil),
                 reference: payment.reference
             )
+            entry.donor?.address = payment.address
+            entry.donor?.isCompany = payment.isCompany
+            entry.terms = payment.terms
             entry.showsName = isOwn && old.showsName(of: person.promiser)
             var draft = OfflineGifts.Draft(event: eventID, entry: entry, contact: nil, sendsReceipt: mailsDonor)
             if isTheirs, person.email != nil { draft.giver = person.promiser.user }
@@ -136,7 +145,7 @@ extension DomainError {
 }
 
 extension Transaction {
-    /// Opens the commitments of a voided gift again, such as a cheque that has bounced, unless a card has paid them too.
+    /// Opens the commitments of a voided or moved gift again, unless a card has paid them too.
     func reopenCommitments(paidBy gift: OfflineGift) async throws {
         guard let old = try await commitments(with: gift.id.rawValue, at: gift.event) else { return }
         var own = old

@@ -70,7 +70,7 @@ public struct DocumentContents: Sendable {
         let issued = try await snapshot.receipts(of: [donation])[0]
         return Receipt(
             donation: donation,
-            made: donation.made ?? stored.version.instant,
+            made: stored.paidAt,
             donor: issued.donor,
             language: try await snapshot.reader(erased == nil ? donation.donor : user).language,
             returned: min(donation.total.amount, donation.refunded + disputed),

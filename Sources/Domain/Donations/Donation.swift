@@ -28,6 +28,8 @@ public struct Donation: Record, Hashable {
     package internal(set) var gatewayMethod: GatewayMethod?
     /// The creation time, or nil if it equals the commit time of this version of the record.
     public internal(set) var made: Instant?
+    /// The time of the card's charge, if its day may differ from that of ``made``.
+    package internal(set) var charged: Instant?
     /// The recurring gift that this donation belongs to, if any.
     public package(set) var recurringGift: RecurringGiftID?
     /// The date of the recurring gift that this donation pays for.
@@ -152,6 +154,7 @@ public struct Donation: Record, Hashable {
         options = try reader.record(ifPresent: 12) ?? GiftOptions()
         revision = try reader.number(ifPresent: 13) ?? 0
         gatewayMethod = GatewayMethod(try reader.text(ifPresent: 14))
+        charged = try reader.instant(ifPresent: 15)
         guest = try reader.record(ifPresent: 30)
     }
 
@@ -170,8 +173,14 @@ public struct Donation: Record, Hashable {
         if !options.isEmpty { writer.record(12, options) }
         writer.number(13, revision == 0 ? nil : revision)
         writer.text(14, gatewayMethod?.name)
+        writer.instant(15, charged)
         writer.record(30, guest)
     }
+}
+
+extension Stored<Donation> {
+    /// The time that dates a settled donation in lists and documents.
+    package var paidAt: Instant { record.charged ?? record.made ?? version.instant }
 }
 
 package enum DonationKeys {

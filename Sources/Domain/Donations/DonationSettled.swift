@@ -112,7 +112,7 @@ struct DonationSettled: Job {
         var facts = [
             NoticeArgument("total", .money(donation.total)),
             NoticeArgument("donation", .text(donation.id.description)),
-            NoticeArgument("time", .instant(stored.version.instant)),
+            NoticeArgument("time", .instant(stored.paidAt)),
         ]
         for leg in donation.legs {
             guard let cause = causes[leg.event] else {

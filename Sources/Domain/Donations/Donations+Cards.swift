@@ -236,7 +236,10 @@ public struct DonationPurpose: PaymentPurpose {
             throw .unreadable("a donation was begun and has no record")
         }
         donation.status = status
-        if status == .succeeded { donation.gatewayMethod = payment.gatewayMethod }
+        if status == .succeeded {
+            donation.gatewayMethod = payment.gatewayMethod
+            donation.charged = payment.chargeTime(unlessNear: donation.made ?? payment.begun)
+        }
         txn.put(donation, at: key)
         for observer in observers { try await observer.donationDecided(donation, at: services.now, in: txn) }
         return donation

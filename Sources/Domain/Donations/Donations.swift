@@ -56,7 +56,8 @@ public struct Donations: Sendable {
     @inline(never) package func validate(_ gift: Gift) throws(DomainError) {
         try gift.validate()
         if gift.options.isEmpty { return }
-        let level: FeatureLevel = gift.options.taxDetails == nil ? .realMoney : .receiptRegister
+        try gift.validateDeclaration()
+        let level = gift.options.taxDetails?.level ?? .realMoney
         guard services.database.level >= level else { throw .upgradeNotFinished }
     }
 

@@ -36,3 +36,16 @@ package struct GiftAidChoice: Record, Hashable {
         writer.choice(2, scope)
     }
 }
+
+extension Gift {
+    /// Not part of ``validate()``: a recurring gift keeps its declaration when that cause leaves it.
+    package func validateDeclaration() throws(DomainError) {
+        guard let choice = options.taxDetails?.giftAid else { return }
+        var errors = ValidationErrorCollector()
+        if currency != GiftAidChoice.currency { errors.add("/giftAid", "currency-mismatch", "needs a donation in GBP") }
+        if !allocations.contains(where: { $0.event == choice.event }) {
+            errors.add("/giftAid", "unknown-event", "must name an event of the donation")
+        }
+        try errors.finish()
+    }
+}

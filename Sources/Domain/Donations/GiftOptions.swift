@@ -47,7 +47,7 @@ package struct GiftOptions: Record, Hashable {
             "inHonorOf": .init(tribute), "showName": .init(showsName),
             "allowContact": .init(allowsContact), "coveredFee": .integer(coveredFee),
             "fulfillsPledge": .init(fulfillsPledge),
-            "taxReceipt": taxDetails.map { ["name": .text($0.name), "address": .text($0.address)] } ?? .null,
+            "taxReceipt": taxDetails?.exported ?? .null,
         ]
     }
 

@@ -4,15 +4,30 @@ package import DomainCore
 extension TaxDetails {
     private static let nameWidth = 35
     private static let houseWidth = 40
-    private static let outwardCodeShapes = ["A9", "A99", "A9A", "AA9", "AA99", "AA9A"]
-    /// The Channel Islands and the Isle of Man have such postcodes, but are not in the UK.
-    private static let islandAreas = ["GY", "IM", "JE"]
-    private static let namesOfUK = [
-        "uk", "gb", "gbr", "unitedkingdom", "greatbritain", "britain", "england", "scotland", "wales",
-        "northernireland",
-    ]
 
-    package var scheduleFirstName: String { Self.cell(firstName, width: Self.nameWidth) }
+    /// Why a claim must wait until the donor's details are corrected.
+    package enum Doubt: Hashable, Sendable, CaseIterable {
+        case couple
+        case company
+        /// The first name is only a title.
+        case title
+        /// Neither a complete UK postcode, nor another country.
+        case address
+    }
+
+    package var giftAidDoubt: Doubt? {
+        switch personName.kind {
+        case .couple: .couple
+        case .company: .company
+        case .person: personName.first.isEmpty ? .title : isLocatable ? nil : .address
+        }
+    }
+
+    private var personName: PersonName { PersonName(first: firstName, last: lastName) }
+
+    package var scheduleFirstName: String {
+        Self.cell(personName.first.isEmpty ? firstName : personName.first, width: Self.nameWidth)
+    }
 
     package var scheduleLastName: String {
         Self.cell(String(lastName.map { $0 == "-" ? " " : $0 }), width: Self.nameWidth)
@@ -28,7 +43,7 @@ extension TaxDetails {
 
     /// Whether it has a complete UK postcode, or another country.
     package var isLocatable: Bool {
-        britishPostcode != nil || country.map { !Self.namesOfUK.contains($0.searchWords.joined()) } ?? false
+        postalAddress.britishPostcode != nil || postalAddress.countryCode ?? "GB" != "GB"
     }
 
     /// The names of the parts of which nothing would be left in the schedule.
@@ -37,9 +52,10 @@ extension TaxDetails {
             .filter { Self.cell($0.1, width: 1).isEmpty }.map(\.0)
     }
 
+    /// Accepts details with a ``giftAidDoubt``, unless they name no place abroad at all. Claims hold their gifts back.
     package func validateForGiftAid(under pointer: String, _ errors: inout ValidationErrorCollector) {
         for name in nonLatinParts { errors.add("\(pointer)/\(name)", "invalid-format", "must be in Latin letters") }
-        if !isLocatable {
+        if !isLocatable, country == nil || postalAddress.countryCode != nil {
             errors.add(
                 pointer + "/postalCode",
                 "invalid-format",
@@ -48,19 +64,7 @@ extension TaxDetails {
         }
     }
 
-    private var domesticPostcode: String? {
-        britishPostcode.flatMap { Self.islandAreas.contains(String($0.prefix(2))) ? nil : $0 }
-    }
-
-    /// In capitals, with its space.
-    private var britishPostcode: String? {
-        let code = postalCode.uppercased().filter { !$0.isWhitespace }
-        let shape = String(code.map { $0.isLetter ? "A" : $0.isNumber ? "9" : "?" })
-        guard code.allSatisfy(\.isASCII), Self.outwardCodeShapes.contains(where: { $0 + "9AA" == shape }),
-            !code.dropFirst().prefix(1).contains(where: { $0 == "I" || $0 == "Z" })
-        else { return nil }
-        return "\(code.dropLast(3)) \(code.suffix(3))"
-    }
+    private var domesticPostcode: String? { postalAddress.countryCode == "GB" ? postalAddress.britishPostcode : nil }
 
     /// HMRC drops all characters outside Latin-1, so other accented letters lose only their accent here.
     private static func cell(_ text: String, width: Int) -> String {

@@ -1,4 +1,5 @@
 package import DomainCore
+internal import DomainPayments
 package import KVStore
 
 extension FeatureLevel {
@@ -6,7 +7,7 @@ extension FeatureLevel {
     package static let receiptRegister: FeatureLevel = 4
 }
 
-/// The name and home address that a donor states for a tax receipt.
+/// The name and address that a donor states for a tax receipt.
 package struct TaxDetails: Record, Hashable {
     /// The maximum length of each part, in characters. Joined, they fit a donor record.
     package static let partLimit = 95
@@ -19,6 +20,8 @@ package struct TaxDetails: Record, Hashable {
     package var postalCode: String
     package var region: String?
     package var country: String?
+    /// Set if the person pays for a company. The receipt then names it, and the address is its own.
+    package var company: String?
     package var giftAid: GiftAidChoice?
     package var unknownFields = UnknownFields()
 
@@ -40,19 +43,25 @@ package struct TaxDetails: Record, Hashable {
         self.country = country
     }
 
-    package var name: String { "\(firstName) \(lastName)" }
+    package var name: String { company ?? "\(firstName) \(lastName)" }
+
+    /// The level from which all nodes understand these details.
+    package var level: FeatureLevel { company == nil ? .receiptRegister : .taxFacts }
+
+    package var postalAddress: PostalAddress {
+        PostalAddress(street: street, town: town, postalCode: postalCode, region: region, country: country)
+    }
 
     /// The address, with line breaks.
-    package var address: String {
-        let locality = region.map { "\(town) \($0) \(postalCode)" } ?? "\(postalCode) \(town)"
-        return [street, locality, country].compactMap(\.self).joined(separator: "\n")
-    }
+    package var address: String { postalAddress.text() }
+
+    package var exported: ExportValue { ["name": .text(name), "address": .text(address)] }
 
     /// The stated parts, under their names in the API.
     package var parts: [(name: String, value: String)] {
         let all: [(String, String?)] = [
             ("firstName", firstName), ("lastName", lastName), ("street", street), ("town", town),
-            ("postalCode", postalCode), ("region", region), ("country", country),
+            ("postalCode", postalCode), ("region", region), ("country", country), ("company", company),
         ]
         return all.compactMap { name, value in value.map { (name, $0) } }
     }
@@ -60,6 +69,9 @@ package struct TaxDetails: Record, Hashable {
     func validate(isAnonymous: Bool, _ errors: inout ValidationErrorCollector) {
         if isAnonymous { errors.add("/taxReceipt", "either-or", "must be absent for an anonymous donation") }
         for (name, value) in parts { errors.check("/taxReceipt/" + name, value, characters: 1...Self.partLimit) }
+        if giftAid != nil, company != nil {
+            errors.add("/taxReceipt/company", "either-or", "must be absent with `giftAid`, which is for individuals")
+        }
         if giftAid != nil { validateForGiftAid(under: "/taxReceipt", &errors) }
     }
 
@@ -72,6 +84,7 @@ package struct TaxDetails: Record, Hashable {
         region = try reader.text(ifPresent: 6)
         country = try reader.text(ifPresent: 7)
         giftAid = try reader.record(ifPresent: 8)
+        company = try reader.text(ifPresent: 9)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -83,5 +96,6 @@ package struct TaxDetails: Record, Hashable {
         writer.text(6, region)
         writer.text(7, country)
         writer.record(8, giftAid)
+        writer.text(9, company)
     }
 }

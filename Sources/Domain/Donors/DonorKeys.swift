@@ -85,6 +85,14 @@ enum DonorKeys {
         rows(.importIndexes, of: organization).appending(byte: 2).appending(digest)
     }
 
+    static func changes(of upload: GiftImport) -> DomainKey {
+        rows(.importIndexes, of: upload.organization).appending(byte: 3).appending(upload.id)
+    }
+
+    static func giftsRefundedByHand(in id: GiftImportID, of organization: OrganizationID) -> DomainKey {
+        rows(.giftsRefundedByHand, of: organization).appending(id)
+    }
+
     // MARK: Messages
 
     static func messages(of organization: OrganizationID) -> DomainKey {

@@ -10,6 +10,7 @@ extension Table {
     static let importIndexes = Table(0xF2)
     static let organizerMessages = Table(0xF3)
     static let donorUsage = Table(0xF4)
+    static let giftsRefundedByHand = Table.extended(187)
 }
 
 extension DonorsCapability {
@@ -65,6 +66,14 @@ extension DonorsCapability {
             value: .record(ImportedRow.self),
             personalData: .deleted,
             where: .byte(2...2, at: 8)
+        ),
+        TableDeclaration(
+            .importIndexes,
+            "import-changes",
+            key: "organization │ 3 │ import │ last line first",
+            value: .record(ImportChange.self),
+            personalData: .deleted,
+            where: .byte(3...3, at: 8)
         ),
         TableDeclaration(
             .organizerMessages,
@@ -138,6 +147,18 @@ extension OfflineGift: TableRecord {
         record: DonorKeys.gift(listedIn:)
     )
 
+    /// Undoing their import would lose money that has really left.
+    static let refundedByHand = TableIndex<OfflineGift>(
+        .giftsRefundedByHand,
+        "imported-gifts-refunded-by-hand",
+        key: "organization │ import │ gift",
+        entries: { gift in
+            guard let id = gift.importID, !gift.isVoid, gift.refunds.contains(where: \.isByHand) else { return [] }
+            return [IndexEntry(DonorKeys.giftsRefundedByHand(in: id, of: gift.organization).appending(gift.id))]
+        },
+        record: { DonorKeys.gift(OfflineGiftID(try $0.number(at: 16)), of: OrganizationID(try $0.number(at: 0))) }
+    )
+
     package static let table = RecordTable<OfflineGift>(
         TableDeclaration(
             .offlineGifts,
@@ -146,7 +167,7 @@ extension OfflineGift: TableRecord {
             value: .record(OfflineGift.self),
             personalData: .erased("an organization's books; a user's own lose their references and notes")
         ),
-        indexes: [byEvent, byContact, byWord, voidByDonor],
+        indexes: [byEvent, byContact, byWord, voidByDonor, refundedByHand],
         key: { DonorKeys.gift($0.id, of: $0.organization) }
     )
 }

@@ -1,6 +1,7 @@
 internal import DomainAccounts
 package import DomainCore
 internal import DomainEvents
+internal import DomainNotifications
 internal import KVStore
 
 /// Contacts and messages belong to an organization. A user's own are those of their personal organization.
@@ -20,6 +21,8 @@ extension DonorsCapability: PersonalDataProvider {
                 "id": .init(gift.id), "eventId": .init(gift.event), "money": .init(gift.money),
                 "date": .text(gift.date.description), "contactId": .init(gift.contact),
                 "reference": .init(gift.reference), "note": .init(gift.note), "voidedAt": .init(gift.voidedAt),
+                "benefit": .init(gift.terms.benefit), "valueReceived": .integer(gift.terms.valueReceived),
+                "noTaxReceipt": .init(!gift.terms.isDeductible),
             ]
         },
         // First, so that a running import creates no more contacts.
@@ -55,7 +58,7 @@ extension DonorsCapability: PersonalDataProvider {
             "id": .init(contact.id), "name": .text(contact.details.name), "email": .init(contact.details.email),
             "address": .init(contact.details.address), "allowContact": .init(contact.details.allowsContact),
             "firstName": .init(contact.details.firstName), "lastName": .init(contact.details.lastName),
-            "organizationId": .init(contact.organization),
+            "organizationId": .init(contact.organization), "language": .init(contact.details.language?.rawValue),
         ]
     }
 

@@ -126,7 +126,7 @@ extension BalanceEntry: TableRecord {
             value: .record(BalanceEntry.self),
             personalData: .none
         ),
-        indexes: [waiting, bySource],
+        indexes: [waiting, bySource, byIntent, toPassOn],
         key: { ReconciliationKeys.entry($0.id) }
     )
 }

@@ -31,7 +31,10 @@ package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
         registry.add(payouts, jobHandlers: payouts.handlers)
         registry.add(Disputes(services, payments: payments))
         let disputes = registry[Disputes.self]
-        registry.add(Reconciliation(services, payments: payments, refunds: refunds, disputes: disputes))
+        let keepers = registry.capabilities.compactMap { $0 as? any AccountKeeper.Type }
+        registry.add(
+            Reconciliation(services, payments: payments, refunds: refunds, disputes: disputes, keepers: keepers)
+        )
         registry.add(TopUps(services, gateway: settings.builtInGateway, payments: payments, limits: settings.limits))
     }
 
@@ -43,7 +46,7 @@ package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
         [TopUpSums(), PaymentSums(), ReconciliationRule(), DebtSums(), FeeSums(), GatewayPayoutRule()]
     }
 
-    package static let backfillScans = [GatewayPayout.backfillScan]
+    package static let backfillScans = [GatewayPayout.backfillScan, ReconciliationProgress.beginScan]
 
     package static let requestSubjects = [
         RequestSubjectRule(.topUp, named: "top-up", record: TopUp.self, at: WalletKeys.topUp) {

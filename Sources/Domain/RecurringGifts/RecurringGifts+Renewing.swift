@@ -108,7 +108,13 @@ extension RecurringGifts {
     private func order(of gift: RecurringGift) async throws -> (CardGift, Payment)? {
         guard let card = gift.card else { return nil }
         if donations.payments?.gateway?.fault(in: gift.gift.total) != nil { return nil }
-        var order = try await donations.order(gift.gift, by: .token(card.method, returnURL: nil))
+        var next = gift.gift
+        // The cause that its declaration names may have closed, and left the series.
+        if let named = next.options.taxDetails?.giftAid?.event, !next.allocations.contains(where: { $0.event == named })
+        {
+            next.options.taxDetails?.giftAid = nil
+        }
+        var order = try await donations.order(next, by: .token(card.method, returnURL: nil))
         order.order.keptCard = card
         try await donations.openCauses(of: order.donation)
         return (order, try await order.payments.prepare(order.order))

@@ -34,7 +34,13 @@ package struct AddedGifts: Sendable {
     ///   - inSamePayment: Whether one payment is for the places and the gift.
     /// - Throws: ``DomainError``: `not-found`, `invalid`, `event-closed`, `upgrade-not-finished`, and those of a payment
     ///   for places that are no longer held; or ``TransactionError``.
-    package func set(_ amount: Int64?, inSamePayment: Bool, for id: ReservationID, by user: UserID) async throws {
+    package func set(
+        _ amount: Int64?,
+        inSamePayment: Bool,
+        taxDetails: TaxDetails? = nil,
+        for id: ReservationID,
+        by user: UserID
+    ) async throws {
         let key = TicketKeys.reservation(id, of: user)
         _ = try await services.database.transact { txn in
             guard let old = try await txn.record(Reservation.self, at: key)?.record else {
@@ -42,7 +48,9 @@ package struct AddedGifts: Sendable {
             }
             var reservation = old
             (reservation.addedGift, reservation.includesGift) = (amount, inSamePayment && amount != nil)
+            reservation.giftTaxDetails = amount == nil ? [] : [taxDetails].compactMap(\.self)
             guard reservation != old else { return }
+            if taxDetails != nil, try await txn.isErased(user) { throw DomainError.notFound }
             let isOpen = try await txn.isOpenCause(reservation.event, in: reservation.currency)
             try check(amount, reservation, isOpen: isOpen, at: try await txn.now())
             try await txn.save(reservation, replacing: old)
@@ -66,6 +74,11 @@ package struct AddedGifts: Sendable {
         }
         guard held.total.amount > 0 else { throw .invalid("/amount", "free-places", "needs places that are paid for") }
         guard isOpen else { throw .noDonations(to: held.event) }
+        if held.giftTaxDetails.isEmpty { return }
+        guard services.database.level >= .taxFacts else { throw .upgradeNotFinished }
+        let gift = held.gift(of: amount)
+        try gift.validate()
+        try gift.validateDeclaration()
     }
 
     // MARK: Jobs
@@ -200,7 +213,7 @@ package struct AddedGifts: Sendable {
             try await notify(txn)
             guard let old = try await txn.record(Reservation.self, at: job.key)?.record else { return }
             var reservation = old
-            (reservation.addedGift, reservation.addedDonation) = (nil, nil)
+            (reservation.addedGift, reservation.addedDonation, reservation.giftTaxDetails) = (nil, nil, [])
             try await txn.save(reservation, replacing: old)
         }
     }

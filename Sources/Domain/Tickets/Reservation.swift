@@ -26,6 +26,8 @@ public struct Reservation: Record, Hashable {
     public internal(set) var payment: PaymentID?
     /// Set if ``payment`` has bought the places without a card.
     package internal(set) var gatewayMethod: GatewayMethod?
+    /// The time of the card's charge, if its day may differ from the one on which ``sale`` was posted.
+    package internal(set) var charged: Instant?
     /// The extended end of the hold while a card payment is processing.
     var paymentEnds: Instant?
     /// The tickets, in the order of the items. Empty until paid.
@@ -48,6 +50,8 @@ public struct Reservation: Record, Hashable {
     package internal(set) var addedDonation: DonationID?
     /// Whether one payment is for the places and ``addedGift``. Belongs to feature level 4.
     var includesGift = false
+    /// At most one, for ``addedGift``. Stored inline, it would enlarge every copy of a reservation.
+    var giftTaxDetails: [TaxDetails] = []
     /// Set if staff made the reservation for a guest. Belongs to feature level 4.
     package internal(set) var staffOrder: StaffOrder?
     /// Set if the buyer is to get an invoice. Belongs to feature level 5.
@@ -260,6 +264,8 @@ public struct Reservation: Record, Hashable {
         client = try reader.number(ifPresent: 31)
         staffOrder = try reader.record(ifPresent: 32)
         gatewayMethod = GatewayMethod(try reader.text(ifPresent: 33))
+        charged = try reader.instant(ifPresent: 34)
+        giftTaxDetails = try reader.records(35)
         billing = try reader.record(ifPresent: 40)
     }
 
@@ -288,6 +294,8 @@ public struct Reservation: Record, Hashable {
         writer.number(31, client)
         writer.record(32, staffOrder)
         writer.text(33, gatewayMethod?.name)
+        writer.instant(34, charged)
+        writer.records(35, giftTaxDetails)
         writer.record(40, billing)
     }
 }

@@ -51,6 +51,7 @@ public struct ReservationPurpose: PaymentPurpose {
             try reservation.releaseClient(in: txn)
             try reservation.take(.pay)
             reservation.gatewayMethod = payment.gatewayMethod
+            reservation.charged = payment.chargeTime(unlessNear: now)
             try await txn.save(reservation, replacing: old)
             try await Ledger.resolve(sale, to: .posted(entry), in: txn)
             try await reservation.sell(made, services, in: txn)

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonations
+package import DomainDonations
 internal import DomainEvents
 internal import DomainPayments
 internal import KVStore
@@ -8,12 +8,15 @@ extension Reservation {
     /// The added gift in minor units, if one payment is for it and the places.
     package var includedGift: Int64? { includesGift ? addedGift : nil }
 
+    package var taxDetailsOfGift: TaxDetails? { giftTaxDetails.first }
+
     /// The amount of the payment for the places.
     package var charge: Money { total(withGift: includedGift) }
 
     func gift(of amount: Int64) -> Gift {
         var gift = Gift(donor: holder, allocations: [.init(event: event, amount: amount)], currency: currency)
         gift.guest = guest
+        gift.options.taxDetails = taxDetailsOfGift
         return gift
     }
 

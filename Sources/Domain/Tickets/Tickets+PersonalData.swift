@@ -1,5 +1,6 @@
 internal import DomainAccounts
 package import DomainCore
+internal import DomainDonations
 internal import DomainEvents
 internal import DomainNotifications
 internal import KVStore
@@ -109,6 +110,7 @@ extension TicketsCapability: PersonalDataProvider {
             "paidOffline": .init(reservation.staffOrder?.paidOffline), "createdAt": .init(reservation.made),
             "company": .init(reservation.company), "billingAddress": .init(reservation.billing?.address),
             "buyerReference": .init(reservation.billing?.reference),
+            "giftTaxReceipt": reservation.taxDetailsOfGift?.exported ?? .null,
         ]
     }
 
@@ -189,7 +191,7 @@ extension Reservation {
     mutating func erasePersonalData() {
         attendees = []
         staffOrder?.name = nil
-        billing = nil
+        (billing, giftTaxDetails) = (nil, [])
         for index in refunds.indices { refunds[index].reason = nil }
     }
 }

@@ -83,8 +83,10 @@ struct StripeIntent: Decodable {
     struct Charge: Decodable {
         let transaction: Expandable<StripeSettlement>?
         let method: MethodDetails?
+        let created: Int64?
 
         private enum CodingKeys: String, CodingKey {
+            case created
             case transaction = "balance_transaction"
             case method = "payment_method_details"
         }
@@ -110,6 +112,7 @@ struct StripeIntent: Decodable {
         intent.decline = lastPaymentError?.decline
         intent.settled = settled
         intent.method = GatewayMethod(latestCharge?.object?.method?.type)
+        intent.charged = latestCharge?.object?.created.map { Instant(stripeTime: $0) }
         intent.memo = metadata.flatMap { ChargeMemo(metadata: $0) }
         intent.created = created.map { Instant(stripeTime: $0) }
         intent.mode = livemode.map { $0 ? .live : .test }

@@ -43,8 +43,11 @@ public struct GiftReceipt: Sendable {
     package var methodTitle: String?
     /// The donor's postal address, with line breaks.
     package var donorAddress: String?
-    /// What the payer got in return. It makes this a receipt for tickets.
+    /// What the payer got in return. Without it, the receipt states that they got nothing.
     package var benefit: (text: String, value: Amount?)?
+    /// Whether a payment with a ``benefit`` is a gift. Otherwise this is a receipt for tickets.
+    package var isGift = false
+    package var isGiftAided = false
     /// The payment that ``total`` is a part of.
     package var charge: Amount?
     /// The person that the gift honours.
@@ -83,7 +86,7 @@ public struct GiftReceipt: Sendable {
         blocks.append(
             terms.title == nil ? .title(DocumentText(own: title)) : .paragraph(DocumentText(own: title), .heading)
         )
-        if terms.title == nil, benefit == nil {
+        if terms.title == nil, !isForTickets {
             blocks += [
                 .space(4), .paragraph(DocumentText(own: isReturned ? strings.returnedAll : strings.thanks), .lead),
             ]
@@ -104,8 +107,10 @@ public struct GiftReceipt: Sendable {
         )
     }
 
+    private var isForTickets: Bool { benefit != nil && !isGift }
+
     package func title(in language: DocumentLanguage) -> String {
-        terms.title ?? (benefit == nil ? ReceiptStrings.in(language).title : RegisterStrings(language).ticketsTitle)
+        terms.title ?? (isForTickets ? RegisterStrings(language).ticketsTitle : ReceiptStrings.in(language).title)
     }
 
     /// Returns the paragraphs below the table.
@@ -129,7 +134,7 @@ public struct GiftReceipt: Sendable {
         if let method = offlineMethod == nil ? online : offlineMethod?.name(in: language) {
             facts.append((strings.paidWith, method))
         }
-        var more = terms.facts
+        var more = terms.facts + (isGiftAided ? [("Gift Aid", RegisterStrings(language).giftAid)] : [])
         if let benefit, !benefit.text.isEmpty {
             let labels = RegisterStrings(language)
             let value = benefit.value.map { [(labels.value, $0.text(in: language))] } ?? []
@@ -159,12 +164,13 @@ public struct GiftReceipt: Sendable {
                     .note
                 )
             )
-            let label = benefit == nil ? strings.left : strings.total
+            let label = isForTickets ? strings.total : strings.left
             rows.append(DocumentTable.Row([.text(DocumentText(own: label)), .empty, .amount(left)], .sum))
         }
+        let isPlainSale = isForTickets && benefit?.value == nil
         return DocumentTable(
             [
-                .init(DocumentText(own: benefit == nil ? strings.cause : TicketInvoiceStrings(language).event)),
+                .init(DocumentText(own: isPlainSale ? TicketInvoiceStrings(language).event : strings.cause)),
                 .init(DocumentText(own: strings.transaction), .figure),
                 .init(DocumentText(own: strings.amount), .amount),
             ],

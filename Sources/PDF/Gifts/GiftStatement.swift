@@ -7,12 +7,28 @@ public struct GiftStatement: Sendable {
         public var share: GiftReceipt.Share
         /// The amount refunded or being refunded; zero if none.
         public var returned: Amount
+        package var benefit: Benefit?
+        /// The company whose gift it is.
+        package var company: String?
+        /// The part of the remaining amount that is no gift of this donor, in minor units.
+        package var ineligible: Int64 = 0
+        /// Whether the organization gives no tax receipt for it.
+        package var isRuledOut = false
+        package var isGiftAided = false
 
         public init(givenAt: Int64, share: GiftReceipt.Share, returned: Amount) {
             self.givenAt = givenAt
             self.share = share
             self.returned = returned
         }
+    }
+
+    /// What a donor received in return.
+    package struct Benefit: Hashable, Sendable {
+        let text: String
+        let value: Amount
+
+        package init(_ text: String, value: Amount) { (self.text, self.value) = (text, value) }
     }
 
     package var letterhead: DocumentLetterhead
@@ -75,11 +91,14 @@ public struct GiftStatement: Sendable {
         if entries.isEmpty {
             blocks.append(.paragraph(DocumentText(own: ofYear.nothing)))
         } else {
+            let inReturn = entries.contains { $0.benefit != nil } ? ofYear.nothingElseInReturn : ofYear.nothingInReturn
             let note = DocumentText(
-                own: "\(period.map { $0.text(in: language) + "." } ?? ofYear.dates) \(ofYear.nothingInReturn) "
+                own: "\(period.map { $0.text(in: language) + "." } ?? ofYear.dates) \(inReturn) "
                     + RegisterStrings(language).summary
             )
-            blocks += [.table(table(strings, language)), .space(24), .paragraph(note, TextStyle(9.5, colour: .soft))]
+            blocks += [
+                .table(table(strings, ofYear, language)), .space(24), .paragraph(note, TextStyle(9.5, colour: .soft)),
+            ]
         }
         return Document(
             title: ofYear.title,
@@ -92,7 +111,11 @@ public struct GiftStatement: Sendable {
         )
     }
 
-    private func table(_ strings: ReceiptStrings, _ language: DocumentLanguage) -> DocumentTable {
+    private func table(
+        _ strings: ReceiptStrings,
+        _ ofYear: StatementStrings,
+        _ language: DocumentLanguage
+    ) -> DocumentTable {
         var rows: [DocumentTable.Row] = []
         var sums: [String: Amount] = [:]
         for entry in entries {
@@ -111,6 +134,9 @@ public struct GiftStatement: Sendable {
                 ]
                 rows.append(DocumentTable.Row(cells, .note))
             }
+            rows += remarks(on: entry, ofYear, language).map {
+                DocumentTable.Row([.empty, .text($0), .empty, .empty], .note)
+            }
             let known = sums[share.amount.currency]?.minorUnits ?? 0
             sums[share.amount.currency] = Amount(
                 known + share.amount.minorUnits - returned.minorUnits,
@@ -122,12 +148,32 @@ public struct GiftStatement: Sendable {
             rows.append(
                 DocumentTable.Row([.text(DocumentText(own: strings.total)), .empty, .empty, .amount(sum)], .sum)
             )
+            let ineligible = entries.filter { $0.share.amount.currency == sum.currency }.reduce(0) {
+                $0 + $1.ineligible
+            }
+            guard ineligible > 0 else { continue }
+            let rest = Amount(sum.minorUnits - ineligible, decimals: sum.decimals, currency: sum.currency)
+            rows.append(
+                DocumentTable.Row([.empty, .text(DocumentText(own: ofYear.eligible)), .empty, .amount(rest)], .note)
+            )
         }
         let columns: [DocumentTable.Column] = [
             .init(DocumentText(own: strings.date)), .init(DocumentText(own: strings.cause)),
             .init(DocumentText(own: strings.transaction), .figure), .init(DocumentText(own: strings.amount), .amount),
         ]
         return DocumentTable(columns, rows, language: language, isDense: true)
+    }
+
+    private func remarks(on entry: Entry, _ ofYear: StatementStrings, _ language: DocumentLanguage) -> [DocumentText] {
+        var remarks: [DocumentText] = []
+        if let benefit = entry.benefit {
+            let value = DocumentText(own: "\(RegisterStrings(language).value) \(benefit.value.text(in: language))")
+            remarks.append("\(value) (\(DocumentText(written: benefit.text)))")
+        }
+        if let company = entry.company { remarks.append("\(DocumentText(own: ofYear.paidFor)) \(company)") }
+        if entry.isRuledOut { remarks.append(DocumentText(own: ofYear.ruledOut)) }
+        if entry.isGiftAided { remarks.append(DocumentText(own: ofYear.giftAid)) }
+        return remarks
     }
 }
 
@@ -137,6 +183,11 @@ private struct StatementStrings {
     let nothing: String
     let dates: String
     let nothingInReturn: String
+    let nothingElseInReturn: String
+    let paidFor: String
+    let ruledOut: String
+    let eligible: String
+    let giftAid: String
 
     init(_ language: DocumentLanguage, _ year: String) {
         switch language {
@@ -145,21 +196,42 @@ private struct StatementStrings {
             nothing = "There are no gifts in \(year)."
             dates = "Dates are in UTC."
             nothingInReturn = "You received no goods or services for these gifts."
+            nothingElseInReturn = "Apart from those listed, you received no goods or services for these gifts."
+            paidFor = "On behalf of"
+            ruledOut = "Not eligible for a tax receipt"
+            eligible = "Of which eligible as a gift"
+            giftAid = "With a Gift Aid declaration"
         case .german:
             title = "Ihre Spenden \(year)"
             nothing = "Im Jahr \(year) gibt es keine Spenden."
             dates = "Daten in UTC."
             nothingInReturn = "Sie haben für diese Spenden keine Waren oder Dienstleistungen erhalten."
+            nothingElseInReturn = "Außer den genannten haben Sie für diese Spenden keine Gegenleistungen erhalten."
+            paidFor = "Im Namen von"
+            ruledOut = "Ohne Zuwendungsbestätigung"
+            eligible = "Davon als Spende anrechenbar"
+            giftAid = "Mit Gift-Aid-Erklärung"
         case .spanish:
             title = "Sus donaciones de \(year)"
             nothing = "No hay donaciones en \(year)."
             dates = "Fechas en UTC."
             nothingInReturn = "No ha recibido bienes ni servicios a cambio de estas donaciones."
+            nothingElseInReturn =
+                "Salvo los indicados, no ha recibido bienes ni servicios a cambio de estas donaciones."
+            paidFor = "En nombre de"
+            ruledOut = "Sin derecho a certificado fiscal"
+            eligible = "Parte computable como donación"
+            giftAid = "Con declaración de Gift Aid"
         case .french:
             title = "Vos dons en \(year)"
             nothing = "Il n'y a pas de don en \(year)."
             dates = "Dates en UTC."
             nothingInReturn = "Vous n'avez reçu ni bien ni service en échange de ces dons."
+            nothingElseInReturn = "Hormis ceux indiqués, vous n'avez reçu ni bien ni service en échange de ces dons."
+            paidFor = "Au nom de"
+            ruledOut = "Sans reçu fiscal"
+            eligible = "Dont montant admissible comme don"
+            giftAid = "Avec déclaration Gift Aid"
         }
     }
 }

@@ -44,6 +44,8 @@ package struct ReceiptTerms: Sendable {
     package var facts: [(label: String, value: String)] = []
     package var notes: [String] = []
     package var signatory: String?
+    /// It is printed above the signatory's name.
+    package var signature: DocumentLogo?
     /// Whether it says that it is no tax receipt.
     package var isDisclaimed = false
 
@@ -59,7 +61,8 @@ package struct ReceiptTerms: Sendable {
         }
         guard let signatory else { return blocks }
         // The last note, the line and the name share a page.
-        let signed: [Block] = blocks.suffix(1) + [.space(30), .rule(), .space(4)]
+        let above: [Block] = signature.map { [.space(6), $0.block(at: 0), .space(2)] } ?? [.space(30)]
+        let signed = Array(blocks.suffix(1)) + above + [.rule(), .space(4)]
         let name = Block.paragraph(DocumentText(written: signatory), .body, .left)
         return Array(blocks.dropLast()) + signed.map(\.keptWithNext) + [name]
     }

@@ -11,6 +11,7 @@ struct RegisterStrings {
     let summary: String
     let charge: String
     let dedication: String
+    let giftAid: String
 
     init(_ language: DocumentLanguage) {
         switch language {
@@ -26,6 +27,7 @@ struct RegisterStrings {
             summary = "This summary does not certify any gift a second time."
             charge = "Part of a payment of"
             dedication = "In honour of"
+            giftAid = "You have made a declaration for this gift"
         case .german:
             issued = "Ausgestellt am"
             replaces = "Ersetzt"
@@ -38,6 +40,7 @@ struct RegisterStrings {
             summary = "Diese Übersicht bescheinigt keine Spende ein zweites Mal."
             charge = "Teil einer Zahlung von"
             dedication = "Zu Ehren von"
+            giftAid = "Sie haben für diese Spende eine Erklärung abgegeben"
         case .spanish:
             issued = "Emitido el"
             replaces = "Sustituye a"
@@ -50,6 +53,7 @@ struct RegisterStrings {
             summary = "Este resumen no certifica ninguna donación por segunda vez."
             charge = "Parte de un pago de"
             dedication = "En honor de"
+            giftAid = "Ha hecho una declaración para esta donación"
         case .french:
             issued = "Délivré le"
             replaces = "Remplace"
@@ -62,6 +66,7 @@ struct RegisterStrings {
             summary = "Ce relevé ne certifie aucun don une seconde fois."
             charge = "Partie d’un paiement de"
             dedication = "En l’honneur de"
+            giftAid = "Vous avez fait une déclaration pour ce don"
         }
     }
 }

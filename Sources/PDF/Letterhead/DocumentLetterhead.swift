@@ -25,7 +25,7 @@ package struct DocumentLetterhead: Sendable {
         var head: [Block] = [.paragraph(name, TextStyle(20, face: .display, isBold: true, lineHeight: 1), .left)]
         if !lines.isEmpty { head.append(.space(6)) }
         head += lines.map { .paragraph(DocumentText(written: $0), TextStyle(9.5, colour: .soft), .left) }
-        if let logo { head = [.beside(head, [logo.block], width: DocumentLogo.box.width)] }
+        if let logo { head = [.beside(head, [logo.block(at: 1)], width: DocumentLogo.box.width)] }
         let rule = Block { [colour] _, frame in
             [Strip(height: 2) { canvas, y in canvas.rule(frame.x, y + 1, frame.width, thickness: 2, colour ?? .line) }]
         }

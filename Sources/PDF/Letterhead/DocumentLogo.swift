@@ -1,6 +1,6 @@
 internal import CPango
 
-/// A logo that is decoded once, for any number of documents.
+/// A logo or a signature that is decoded once, for any number of documents.
 ///
 /// cairo compresses the pixels anew for each file, which costs more than decoding them. They are therefore kept at the
 /// printed size, and on white, which needs no mask.
@@ -19,12 +19,13 @@ package final class DocumentLogo: @unchecked Sendable {
 
     deinit { cairo_surface_destroy(surface) }
 
-    /// The logo at the right edge. One that cannot be decoded is left out.
-    var block: Block {
+    /// - Parameter position: From 0 for the left edge to 1 for the right one.
+    /// - Returns: Nothing to draw if the picture cannot be decoded.
+    func block(at position: Double) -> Block {
         Block { _, frame in
             guard let surface = self.decoded() else { return [] }
             let scale = 1 / Self.pixelsPerPoint
-            let x = frame.x + frame.width - Double(cairo_image_surface_get_width(surface)) * scale
+            let x = frame.x + frame.width * position - Double(cairo_image_surface_get_width(surface)) * scale * position
             return [
                 Strip(height: Double(cairo_image_surface_get_height(surface)) * scale) { canvas, y in
                     canvas.image(self.surface, x, y, scale: scale)

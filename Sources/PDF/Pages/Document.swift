@@ -38,7 +38,7 @@ public struct Document: Sendable {
     /// Whether a document of one page shows its number too.
     var numbersSinglePage = false
     /// Whether rendering lets other documents go first. See ``Fonts/yield()``.
-    var isLong = false
+    package internal(set) var isLong = false
 
     private var margin: Double { isLandscape ? 40 : 68 }
     private var pageSize: (width: Double, height: Double) {
@@ -62,6 +62,14 @@ public struct Document: Sendable {
         self.size = size
         self.foot = foot
         self.parts = parts
+    }
+
+    /// Joins letters to different people, without page numbers that would run through all of them.
+    package init(letters: [Document]) {
+        let note = Block.paragraph("There is no letter to print.")
+        self = letters.first ?? Document(title: "Letters", language: .english, author: "", madeAt: 0, parts: [[note]])
+        parts += letters.dropFirst().flatMap(\.parts)
+        (hasPageNumbers, isLong) = (false, true)
     }
 
     public struct Printed: Sendable {

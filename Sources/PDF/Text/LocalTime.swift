@@ -38,7 +38,7 @@ public struct LocalTime: Hashable, Sendable {
     }
 
     /// `12 June 2027`.
-    func date(in language: DocumentLanguage) -> String {
+    package func date(in language: DocumentLanguage) -> String {
         let month = Self.months(language)[month - 1]
         return switch language {
         case .english: "\(day) \(month) \(year)"

@@ -27,13 +27,13 @@ import Testing
         let layout = try ImportLayout(
             detectingIn: bytes,
             isWhole: true,
-            rules: ImportRules(timeZone: "America/New_York")
+            rules: ImportRules(timeZone: "America/New_York", isPlanned: true)
         )
-        var reader = CSVRows(delimiter: layout.delimiter, at: layout.start)
+        var reader = CSVRows(delimiter: layout.delimiter, encoding: layout.encoding, at: layout.start)
         reader.append(bytes.dropFirst(layout.start.offset), isLast: true)
         let rows = Array(AnyIterator { reader.next() })
         let analysis = try await ImportAnalysis(layout, in: currency, at: now) { visit in
-            for row in rows where !row.isBlank { try visit(row) }
+            try await visit(rows.filter { !$0.isBlank })
         }
         guard analysis.preview.questions.isEmpty else { return analysis.preview.questions.map(\.topic.name) }
         var classifier = RowClassifier(ImportRowReader(analysis.layout, in: currency, at: now), analysis.links)
@@ -48,6 +48,21 @@ import Testing
             case .leftOut: nil
             }
         }
+    }
+
+    /// The two encodings differ in most of these letters, and nothing in a file names its encoding.
+    @Test(arguments: [
+        ("Łukasz Wałęsa", true), ("Jiří Dvořák", true), ("Petra Nováková", true), ("Ivan Kovačić", true),
+        ("Győző Erdős", true), ("Ştefan Răducanu", true), ("Michał Kamiński", true), ("Tomáš Černý", true),
+        ("Jürgen Müller", false), ("Hélène Lefèvre", false), ("Søren Kjær", false), ("Begoña Muñoz", false),
+        ("João Simões", false), ("Niccolò Cantù", false), ("Sœur Agnès", false), ("Åsa Ångström", false),
+    ])
+    func aWindowsEncodingIsRecognizedByItsSpelling(name: String, isCentral: Bool) async throws {
+        let encoding = isCentral ? LegacyEncoding.centralEuropean : .western
+        let bytes = try "Name;Amount;Date\n\(name);5;2025-03-04\n".unicodeScalars.map { scalar in
+            try #require((0...UInt8.max).first { encoding.character($0) == scalar })
+        }
+        #expect(try await Self.read(bytes) == ["\(name) - 500 2025-03-04"])
     }
 
     private static func changed(_ pairs: KeyValuePairs<String, String>) -> String {

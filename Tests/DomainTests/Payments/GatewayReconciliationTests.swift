@@ -226,6 +226,17 @@ extension CardPlatform {
         #expect(try await platform.payments.ledger.storedMode() == nil)
     }
 
+    @Test func theLedgerBeginsWithItsFirstPayment() async throws {
+        world.chargeForeign(Money(5_000, usd), at: platform.now)
+        world.perform(.chargeFee(currency: "USD", amount: 70), at: platform.now)
+        world.payOut(usd, amount: 3_000, at: platform.now)
+        try await gift()
+        world.payOut(usd, amount: 1_000, at: platform.now)
+        let report = try await platform.reconcile()
+        #expect(report.differences == [] && report.totals.foreignCount == 3)
+        #expect(try await [platform.balance(.bank), platform.balance(.gatewayFees)] == [-1_000, -100])
+    }
+
     @Test func oneNodeRunsInEachIntervalUnlessACallbackAsksForMore() async throws {
         try await gift()
         let other = CardPlatform(platform.money, world: world)

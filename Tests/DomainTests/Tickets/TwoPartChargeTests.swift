@@ -144,7 +144,7 @@ import Testing
         let node = platform.node
         let documents = DocumentContents(platform.services, donations: node.donations, tickets: node.tickets.holders)
         #expect(try await documents.receipt(of: gift.id, for: buyer, isPrivileged: false).returned == 2_000)
-        #expect(try await documents.year(nil, of: buyer).gifts.map(\.returnedByShare) == [[2_000]])
+        #expect(try await documents.year(nil, of: buyer).gifts.map { $0.lines.map(\.returned) } == [[2_000]])
         platform.world.win(dispute: dispute)
         try await platform.hear(dispute)
         #expect(try await both { $0.disputed + $0.fees } == [150, 50])

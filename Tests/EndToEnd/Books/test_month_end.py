@@ -6,33 +6,18 @@ the sums that the trial has paid. The nodes' clocks are real, so the running mon
 
 import csv
 import io
-import re
-import subprocess
 from datetime import UTC, datetime
 
+from Books.site_charity import CARD, cents, hledger
 from harness import check, eventually, wait_for
 from Pages.sample import Person
 from Pages.steps import PHONE
 
-CARD = {"type": "card", "token": "tok_ok"}
 # The sandbox keeps 1 % of each charge, and 15.00 for a dispute.
 BALANCES = {
     "assets:bank": 25_000, "assets:online": 16_818, "assets:undeposited": 864, "expenses:fees": 1_715,
     "income:chargebacks": 2_000, "income:gifts": -42_897, "income:refunds": 1_000, "income:tickets": -4_500,
 }
-
-
-def cents(text):
-    return int(re.sub(r"[^\d-]", "", text.replace("−", "-")))
-
-
-def hledger(journal):
-    """Returns the balance of each account, or None if hledger refuses the journal."""
-    command = ["/usr/bin/hledger", "-f", "-", "balance", "--no-total", "-O", "csv"]
-    result = subprocess.run(command, input=journal, stdout=subprocess.PIPE, encoding="utf-8", env={"LANG": "C.UTF-8"})
-    if result.returncode:
-        return None
-    return {row["account"]: cents(row["balance"]) for row in csv.DictReader(io.StringIO(result.stdout))}
 
 
 class Charity:
@@ -130,6 +115,27 @@ def close_month(scene, tess):
     scene.inspect(tess, "books")
 
 
+def correct_gift(scene, tess, charity, gift):
+    cause = {"name": "Wells", "currency": "USD", "organizationId": charity.id}
+    wells = charity.treasurer.post("/v1/events", cause)["id"]
+    tess.go(f"/organizations/{charity.id}/offline-gifts/{gift}")
+    tess.follow("Change the cause")
+    scene.inspect(tess, "offline-gift-cause")
+    tess.page.get_by_label("Cause").select_option(wells)
+    tess.press("Move the gift")
+    tess.follow("Record a refund")
+    scene.inspect(tess, "offline-gift-refund")
+    tess.fill("Amount", "2.50")
+    tess.press("Record the refund")
+    tess.sees("for Wells", "$2.50 on")
+    scene.inspect(tess, "offline-gift-changed")
+    tess.go(f"/organizations/{charity.id}/books/first-day")
+    tess.fill("First day", "2020-01-01")
+    tess.press("Save the first day")
+    tess.sees("The first day is saved")
+    scene.inspect(tess, "books-first-day")
+
+
 def check_exports(journal, table):
     check(hledger(journal) == BALANCES, "hledger balances the export")
     check(hledger(journal.replace("100.33", "100.34")) is None, "and refuses it with one cent more")
@@ -159,11 +165,12 @@ def test_a_treasurer_explains_a_payout_closes_the_month_and_exports_it(scene, cl
         check(-owed == BALANCES["assets:online"] and charity.payout["id"] in ledger, "the operator's ledger agrees")
 
         charity.owner.post(f"{charity.api}/offline-gifts/{charity.cash}/void", {})
-        charity.record(1_200, "cheque", "Leo Late")
+        late = charity.record(1_200, "cheque", "Leo Late")
         charity.donor.give(charity.cause, 3_000, card="tok_ok")
         check([download(tess, button) for button in buttons] == files, "later changes leave the closed month alone")
         tess.activate(tess.page.locator('main a[href*="?from="]').last)
         tess.sees("Gift, reversed", "Leo Late", "$30.00")
         both = hledger(files[0] + download(tess, buttons[0]))
         check(both["income:gifts"] == BALANCES["income:gifts"] + 864 - 1_200 - 3_000, "they are in the next month")
+        correct_gift(scene, tess, charity, late)
     cluster.run("galactl verify")

@@ -261,9 +261,10 @@ def test_a_treasurer_does_twelve_tasks(scene):
     with scene.visitor(treasurer.person, width=PHONE) as visitor:
         visitor.go("/")
         visitor.open_workspace()
-        visitor.navigate("Donors", "Annual statements")
-        visitor.page.get_by_label("Tax year").select_option(index=0)
-        visitor.press("Email the statements")
+        visitor.navigate("Donors", "Year end")
+        visitor.activate(visitor.page.locator("main a[href*='statements?year=']").first)
+        visitor.press("Check what donors lack")
+        visitor.press("Issue and send what is lacking")
     for subject in ["Receipt for your", "Your gifts to"]:
         [mail] = mails_to(scene.cluster, f"{treasurer.donor.username}@example.org", subject)
         [file] = mail.iter_attachments()

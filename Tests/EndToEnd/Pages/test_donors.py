@@ -2,12 +2,14 @@
 
 import csv
 import io
+import pathlib
 
 from harness import wait_for
 
 from .sample import Person
 from .steps import PHONE
 
+SAMPLE = pathlib.Path(__file__).resolve().parents[3] / "docs/organizers/sample-gifts.csv"
 FILE = """Spenden;;;\r
 Name;E-Mail;Betrag;Datum\r
 Jürgen Müller;jm@example.org;1.250,00;03.04.2025\r
@@ -111,6 +113,38 @@ def test_a_treasurer_imports_a_german_spreadsheet(scene):
         upload()
         tess.sees("It will not be booked twice")
         assert offline(scene, cause) == 125_000, "the file is not booked once"
+
+
+def test_a_treasurer_follows_the_example_of_the_guide_to_imports(scene):
+    treasurer, organization, _ = charity(scene, "sampler")
+    winter, roof = (
+        treasurer.post("/v1/events", {"name": name, "currency": "USD", "organizationId": organization})["id"]
+        for name in ("Winter appeal", "Roof fund")
+    )
+    cheque = {"eventId": roof, "amount": 10_000, "date": "2025-11-02", "method": "cheque"}
+    treasurer.post(f"/v1/organizations/{organization}/offline-gifts", cheque | {"donor": {"name": "Tom Shaw"}})
+    with scene.visitor(treasurer, width=PHONE) as tess:
+        open_gifts(tess, organization)
+        tess.navigate("Import")
+        tess.page.get_by_label("Cause").select_option(winter)
+        tess.page.get_by_label("File").set_input_files(SAMPLE)
+        tess.press("Show the preview")
+        scene.inspect(tess, "gift-import-funds")
+        tess.press("Use these causes")
+        tess.sees("Probably known as: Tom Shaw")
+        scene.inspect(tess, "gift-import-rows")
+        tess.tick("It is in the books already")
+        tess.press("Use these answers")
+        scene.inspect(tess, "gift-import-confirm")
+        tess.tick("No. Issue their receipts")
+        tess.press("Import 3 gifts")
+        tess.page.get_by_role("heading", name="The import is done").wait_for()
+        assert (offline(scene, winter), offline(scene, roof)) == (5_000, 15_000), "the gifts are not in their funds"
+
+        tess.page.get_by_text("Undo this import").click()
+        tess.press("Undo the import")
+        tess.page.get_by_role("heading", name="The import is undone").wait_for()
+        assert (offline(scene, winter), offline(scene, roof)) == (0, 10_000), "the undo has left gifts"
 
 
 def test_a_treasurer_thanks_the_donors(scene):

@@ -44,6 +44,7 @@ extension PaymentIntent {
         memo = ChargeMemo(metadata: intent.metadata)
         method = GatewayMethod(intent.methodType)
         created = Instant(milliseconds: UInt64(intent.created))
+        charged = intent.transaction.map { Instant(milliseconds: UInt64($0.created)) }
         self.mode = mode
     }
 }

@@ -180,8 +180,6 @@ extension WebhookEventType: NamedCase {}
 extension Webhook.Status: NamedCase {}
 extension Delivery.Status: NamedCase {}
 extension Channel: NamedCase {}
-extension Language: NamedCase { package var name: String { rawValue } }
-
 /// A phone number with its country code.
 package struct PhoneNumber: ReadFromText {
     package let number: String

@@ -3,7 +3,7 @@ internal import APIKit
 internal import APIPlatform
 internal import APISpreadsheets
 
-/// A period of the books with its export, the closing of a month, and the account codes.
+/// A period of the books with its export, the closing of a month, the first day, and the account codes.
 struct BookPages: PageGroup {
     private static let selectors = ["from", "to", "payout"]
     private static let shownLines = 100
@@ -22,6 +22,7 @@ struct BookPages: PageGroup {
             PageRoute(BooksVisit.path, for: .users, show: showPeriod),
             PageRoute(BooksVisit.path + "/export", for: .users, show: export),
             PageRoute(BooksVisit.path + "/close", for: .users, show: showClosing, send: close),
+            PageRoute(BooksVisit.path + "/first-day", for: .users, show: showFirstDay, send: setFirstDay),
             PageRoute(BooksVisit.path + "/codes", for: .users, show: showCodes, send: setCodes),
         ]
     }
@@ -96,6 +97,27 @@ struct BookPages: PageGroup {
         let day = try call.read { $0.required("month", "Month", FormRule<TypedMonth>()) }.firstDay
         try await call.repeating { _ = try await visit.books.close(monthOf: day, isEarly: call.form.isTicked("early")) }
         return .redirect(visit.address(ofMonth: day))
+    }
+
+    // MARK: First day
+
+    private struct FirstDayView: Sendable {
+        let isSaved: Bool
+    }
+
+    @Sendable private func showFirstDay(_ call: PageCall) async throws -> PageReply {
+        let day = try await BooksVisit(call, platform).books.firstDay()
+        var form = call.form
+        if call.request.isRead, let day { form.suggest(day.description, for: "firstDay") }
+        let view = FirstDayView(isSaved: call.query["saved"] != nil)
+        return .page("books-first-day", view, title: "First day of the books", form: form)
+    }
+
+    @Sendable private func setFirstDay(_ call: PageCall) async throws -> PageReply {
+        let visit = try await BooksVisit(call, platform)
+        let day = try call.read { $0.optional("firstDay", "First day", .date) }
+        try await call.repeating { try await visit.books.setFirstDay(day, offlineGifts: platform.offlineGifts) }
+        return .redirect(visit.root + "/first-day?saved=yes")
     }
 
     // MARK: Account codes

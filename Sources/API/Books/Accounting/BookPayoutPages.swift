@@ -35,10 +35,8 @@ struct BookPayoutPages: OrganizerPageGroup {
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
         let visit = try await BooksVisit(call, platform)
         let requested = try await ofPlatform(call, visit)
-        let isPaidDirectly =
-            try await platform.siteIdentity().charity == call.id("organization", as: OrganizationID.self)
         let view = try await ListsView(
-            lists: [ofGateway(call, visit)] + (isPaidDirectly && requested.rows.isEmpty ? [] : [requested])
+            lists: [ofGateway(call, visit)] + (visit.ownsGateway && requested.rows.isEmpty ? [] : [requested])
         )
         return .page("books-payouts", view, title: "Payouts")
     }
@@ -57,7 +55,7 @@ struct BookPayoutPages: OrganizerPageGroup {
                     ? MoneyText.exact(Money(payout.whole?.amount ?? payout.share.net, payout.currency)) : nil
             )
         }
-        let lead = "Card payments that Stripe has sent to this site’s bank account."
+        let lead = "Card payments that Stripe has sent to \(visit.ownsGateway ? "your" : "this site’s") bank account."
         return List(name: "From Stripe", lead: lead, rows: rows, more: call.next(page, ofList: "gateway"))
     }
 

@@ -15,10 +15,11 @@ struct BookPeriodView: Sendable {
 
         init(_ line: BookLine, _ period: BookPeriod, _ donors: [UInt64: String]) {
             let isReversal =
-                line.kind == .gift
+                line.kind == .gift || line.kind == .giftAid && line.asset == .receivable
                 ? line.money.amount < 0
-                : line.money.amount > 0 && [.refund, .chargeback, .fee, .deposit].contains(line.kind)
-            what = CountText.capital(line.kind.name) + (isReversal ? ", reversed" : "")
+                : line.money.amount > 0
+                    && [.refund, .chargeback, .fee, .deposit, .payout, .giftAidPayment].contains(line.kind)
+            what = line.kind.label + (line.isTicketRefund ? " of tickets" : "") + (isReversal ? ", reversed" : "")
             let when = line.bookedOn.bookDay + (line.date == line.bookedOn ? "" : ", for " + line.date.bookDay)
             details = [
                 when, line.subject.flatMap { donors[$0] }, period.cause(of: line), line.method, line.reference,
@@ -54,11 +55,11 @@ struct BookPeriodView: Sendable {
         selectors = fields.map { FormField(name: $0, value: $1, error: nil) }
         guard payout == nil else {
             heading = "Payout of " + last.bookDay
-            accounts = summary.carried.map(Self.section)
+            accounts = summary.carried.map { Self.section($0, visit) }
             explanation = Self.explanation(of: summary.period.payout)
             return
         }
-        accounts = Self.results(summary) + summary.accounts.filter(\.account.isAsset).map(Self.section)
+        accounts = Self.results(summary) + summary.accounts.filter(\.account.isAsset).map { Self.section($0, visit) }
         let isMonth = first.day == 1 && last == first.lastOfMonth
         heading = isMonth ? first.bookMonth : "\(first.bookDay) to \(last.bookDay)"
         neighbours = [first.adding(-1, .month), last.adding(1, .month)]
@@ -83,32 +84,39 @@ struct BookPeriodView: Sendable {
     }
 
     private static func results(_ summary: BookSummary) -> [Section] {
-        let all = summary.accounts.filter { !$0.account.isAsset }
+        let all = summary.accounts.filter { !$0.account.isAsset && $0.account != .opening }
         return Set(all.map(\.currency)).sorted().map { currency in
             let accounts = all.filter { $0.currency == currency }
             let sum = BookFigure("Net income", accounts.reduce(0) { $0 - $1.closing }, currency, isSum: true)
-            return Section(
-                name: "Income",
-                figures: accounts.map { BookFigure($0.account.label, -$0.closing, currency) } + [sum]
-            )
+            return Section(name: "Income", figures: accounts.flatMap(figures(of:)) + [sum])
         }
     }
 
-    private static func section(_ account: BookSummary.Account) -> Section {
+    private static func figures(of account: BookSummary.Account) -> [BookFigure] {
+        guard account.account == .refunds else {
+            return [BookFigure(account.account.label, -account.closing, account.currency)]
+        }
+        let tickets = account.ticketRefunds
+        return [("Refunds of gifts", account.closing - tickets), ("Refunds of tickets", tickets)].filter { $1 != 0 }
+            .map { BookFigure($0, -$1, account.currency) }
+    }
+
+    private static func section(_ account: BookSummary.Account, _ visit: BooksVisit) -> Section {
         let (currency, isCarried) = (account.currency, account.account.isCarried)
         var figures = isCarried ? [BookFigure("Opening balance", account.opening, currency)] : []
         for kind in BookLine.Kind.allCases {
             guard let amount = account.movements[kind] else { continue }
             figures.append(
                 BookFigure(
-                    kind.account == .bank ? CountText.capital(kind.name) + "s" : kind.account.label,
+                    kind.account == .bank ? kind.label + "s" : kind.account.label,
                     amount,
                     currency
                 )
             )
         }
         figures.append(BookFigure(isCarried ? "Closing balance" : "Total", account.closing, currency, isSum: true))
-        return Section(name: account.account.label, figures: figures)
+        let isAtGateway = account.account == .online && visit.ownsGateway
+        return Section(name: isAtGateway ? "Held by Stripe" : account.account.label, figures: figures)
     }
 }
 

@@ -38,7 +38,7 @@ package struct BookRoutes: RouteGroup {
         self.platform = platform
     }
 
-    package var routes: [Route] { periods + closings + accountCodes }
+    package var routes: [Route] { periods + closings + firstDay + accountCodes }
 
     private var periods: [Route] {
         let summary = Route(
@@ -95,6 +95,31 @@ package struct BookRoutes: RouteGroup {
         ]
     }
 
+    private var firstDay: [Route] {
+        [
+            Route(
+                .get(Self.path + "/books/first-day"),
+                "Returns the first day of the books.",
+                for: .users(foreign: 403),
+                reply: .value(Self.start)
+            ) { call in
+                try await Start(day: platform.books(call).firstDay())
+            },
+            Route(
+                .put(Self.path + "/books/first-day"),
+                "Sets the first day of the books. Older offline gifts become history.",
+                details: "Up to 100 recorded gifts follow at once, and a job rebooks the others.",
+                for: .users(foreign: 403),
+                body: Self.newStart,
+                reply: .value(Self.start),
+                problems: [.upgradeNotFinished]
+            ) { call in
+                try await platform.books(call).setFirstDay(call.body.day, offlineGifts: platform.offlineGifts)
+                return call.body
+            },
+        ]
+    }
+
     private var accountCodes: [Route] {
         [
             Route(
@@ -136,6 +161,14 @@ package struct BookRoutes: RouteGroup {
         return (month, body.optional("early", .rareFlag, about) ?? false)
     }
 
+    private struct Start: Sendable {
+        let day: CalendarDate?
+    }
+
+    @Sendable private static func newStart(_ body: inout Body) -> Start {
+        Start(day: body.optional("firstDay", .date, "Without it, all gifts are in the books."))
+    }
+
     @Sendable private static func newCodes(_ body: inout Body) -> [BookAccount: String] {
         BookAccount.allCases.reduce(into: [:]) {
             $0[$1] = body.optional($1.name, .text(Books.codeCharacters))
@@ -145,6 +178,8 @@ package struct BookRoutes: RouteGroup {
     // MARK: Responses
 
     private static let accountNames = BookAccount.allCases.map(\.name)
+
+    private static let start = ResponseSchema<Start>("FirstDayOfBooks", [.date("firstDay", .orNull) { $0.day }])
 
     private static let summary = ResponseSchema<BookSummary>(
         "BookSummary",
@@ -160,8 +195,11 @@ package struct BookRoutes: RouteGroup {
         [
             .choice("account", accountNames) { $0.account.name }, .text("code", .orNull) { $0.code },
             .currency("currency") { $0.currency },
-            .integer("opening", "0 for all accounts but `online` and `undeposited`.") { $0.opening },
+            .integer("opening", "0 for all accounts but `online`, `undeposited` and `receivable`.") { $0.opening },
             .integer("debits") { $0.debits }, .integer("credits") { $0.credits }, .integer("closing") { $0.closing },
+            .integer("tickets", .orAbsent, "The part of `refunds` that is for tickets.") {
+                $0.ticketRefunds == 0 ? nil : $0.ticketRefunds
+            },
         ]
     )
 

@@ -9,12 +9,15 @@ package struct BooksVisit: Sendable {
     let books: Books
     let zone: NamedTimeZone
     let today: CalendarDate
+    /// Whether it is the site's charity, which Stripe pays directly.
+    let ownsGateway: Bool
 
     init(_ call: PageCall, _ platform: Platform) async throws {
         organization = try await OrganizationVisit(call, as: .manager, platform)
         books = Books(of: organization.id, for: try call.user(), platform.services)
         zone = NamedTimeZone(storedOrUTC: organization.identity?.profile.timeZone)
         today = zone.date(at: platform.services.now)
+        ownsGateway = await platform.siteIdentity().charity == organization.id
     }
 
     var root: String { organization.home + "/books" }
@@ -48,8 +51,22 @@ extension BookAccount {
         case .bank: "Your bank"
         case .elsewhere: "Received elsewhere"
         case .fees: "Card fees"
-        case .adjustments: "Debts written off"
+        case .adjustments: "Write-offs and adjustments"
+        case .giftAid: "Gift Aid"
+        case .receivable: "Gift Aid that HMRC owes"
+        case .opening: "Before the first day"
         case .gifts, .tickets, .refunds, .chargebacks: CountText.capital(name)
+        }
+    }
+}
+
+extension BookLine.Kind {
+    var label: String {
+        switch self {
+        case .giftAid: "Gift Aid"
+        case .giftAidPayment: "Gift Aid payment"
+        case .history: account.label
+        default: CountText.capital(name)
         }
     }
 }

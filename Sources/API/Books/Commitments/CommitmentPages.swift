@@ -144,6 +144,7 @@ struct CommitmentPages: PageGroup {
         let takesPayment: Bool
         let offersReceipt: Bool
         let takesAddress: Bool
+        let opensTerms: Bool
         let gifts: [GiftRow]
         let likely: [GiftRow]
     }
@@ -170,6 +171,7 @@ struct CommitmentPages: PageGroup {
             takesPayment: row.lines.contains(where: \.takesPayment),
             offersReceipt: found.person.email != nil && platform.guests.hasMail,
             takesAddress: found.person.promiser.isAddressChangeable,
+            opensTerms: TaxTerms.areStated(in: form),
             gifts: found.gifts.map { gift in
                 let kind = gift.reference.isOffline ? "Offline" : "Online"
                 let rest =
@@ -267,6 +269,9 @@ struct CommitmentPages: PageGroup {
         payment.settles = form.text("rest") == "write-off"
         payment.reference = form.optional("reference", "Reference", OfflineGiftSchemas.reference)
         payment.name = form.optional("name", "Donor", OfflineGiftSchemas.name)
+        payment.address = form.optional("address", "Postal address", OfflineGiftSchemas.address)
+        payment.isCompany = form.isTicked("company")
+        payment.terms = TaxTerms.read(from: &form, in: found.own.currency)
         payment.sendsReceipt = form.isTicked("sendReceipt")
         return payment
     }

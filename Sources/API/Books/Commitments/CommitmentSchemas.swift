@@ -180,11 +180,7 @@ package enum CommitmentSchemas {
                 amount: body.required("amount", .amount, "The sum that is due, as the payer has seen it."),
                 part: body.alternative("part", .amount, "What is paid of it now. Defaults to all."),
                 source: body.required("source", .giftSource, "A card token or a checkout."),
-                taxDetails: body.alternative(
-                    "taxReceipt",
-                    .object(TaxDetails.read),
-                    "The donor's name and home address."
-                )
+                taxDetails: TaxDetails.read(ofPayment: &body, "The donor's name and home address.")
             )
         }
     }
@@ -211,6 +207,9 @@ package enum CommitmentSchemas {
         )
         payment.reference = body.optional("reference", OfflineGiftSchemas.reference, "Such as the cheque's number.")
         payment.name = body.alternative("name", OfflineGiftSchemas.name, "The donor. Defaults to the guest's name.")
+        payment.address = body.alternative("address", OfflineGiftSchemas.address, "The donor's postal address.")
+        payment.isCompany = body.optional("company", .rareFlag, or: false, "Whether the donor is a company.")
+        payment.terms = TaxTerms.read(&body)
         payment.sendsReceipt = body.optional("sendReceipt", .rareFlag, or: false)
         return payment
     }

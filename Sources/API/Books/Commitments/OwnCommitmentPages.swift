@@ -51,9 +51,7 @@ struct OwnCommitmentPages: PageGroup {
         /// The operator's page for entering a card, until one has been entered.
         var cardPage: String?
         var card: String?
-        var giftAid: GiftAidFields?
-        var asksTaxDetails = false
-        var isTaxSectionOpen = false
+        var tax: TaxFields?
         var isPending = false
         /// The gateway's or the bank's page of the payment that is under way.
         var provider: String?
@@ -133,13 +131,7 @@ struct OwnCommitmentPages: PageGroup {
                 backTo: place.path + "?" + call.form.query(["attempt"])
             )
         }
-        let snapshot = try await platform.services.database.snapshot()
-        let country = try await snapshot.identityAndCountry(of: event.namedOrganization).country
-        view.giftAid = try await GiftAidFields.charity(of: event, in: snapshot).map {
-            GiftAidFields(charity: $0, call.form)
-        }
-        view.asksTaxDetails = country.map { $0.needsDonorAddress && !$0.hasGiftAid } ?? false
-        view.isTaxSectionOpen = TaxDetails.isWanted(in: call.form) || view.giftAid?.isDeclared == true
+        view.tax = try await TaxFields.offered(for: event, call.form, platform)
     }
 
     private func send(_ place: Place, _ call: PageCall) async throws -> PageReply {
@@ -165,7 +157,7 @@ struct OwnCommitmentPages: PageGroup {
             (
                 form.requiredNumber("due", tr("Amount"), 1...Money.greatestAmount),
                 form.amount("part", tr("Amount"), in: event.currency),
-                GiftAidFields.read(from: &form, for: event) ?? TaxDetails.read(from: &form)
+                TaxFields.read(from: &form, for: event.id, in: event.currency)
             )
         }
         if part.map({ $0 > amount }) ?? (call.form.text("step") == "part") {

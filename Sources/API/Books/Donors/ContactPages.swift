@@ -112,6 +112,7 @@ extension Form {
         details.firstName = optional("firstName", "First name", OfflineGiftSchemas.name)
         details.lastName = optional("lastName", "Last name", OfflineGiftSchemas.name)
         details.isCompany = isTicked("company")
+        details.language = optional("language", "Language", .choice(Language.self))
         return details
     }
 
@@ -120,6 +121,7 @@ extension Form {
         suggest(details.firstName, for: "firstName")
         suggest(details.lastName, for: "lastName")
         suggest(details.isCompany ? "yes" : nil, for: "company")
+        suggest(details.language?.name, for: "language")
         suggest(details.email, for: "email")
         suggest(details.address, for: "address")
         suggest(details.allowsContact ? "yes" : nil, for: "allowsContact")

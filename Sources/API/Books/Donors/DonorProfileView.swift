@@ -70,6 +70,7 @@ struct DonorCard: Sendable {
     init(_ duplicate: DonorDuplicate, _ visit: DonorsVisit) {
         self.init(duplicate.other.id, duplicate.other.details, visit)
         let names: [DonorTrait: String] = [.email: "email address", .name: "name", .address: "postal address"]
-        reason = "Same " + duplicate.traits.compactMap { names[$0] }.joined(separator: " and ")
+        let same = duplicate.traits.compactMap { names[$0] }
+        reason = same.isEmpty ? "Similar name" : "Same " + same.joined(separator: " and ")
     }
 }

@@ -59,7 +59,7 @@ struct DonorRecordRoutes: RouteGroup {
         [
             Route(
                 .get(Self.path + "/duplicate-donors"),
-                "Lists pairs of donors with the same e-mail address, name or postal address.",
+                "Lists pairs of donors with the same e-mail address, name or postal address, or with similar names.",
                 for: .users(foreign: 404),
                 reply: .page(DonorSchemas.duplicate)
             ) { call in try await directory.duplicates(of: call.id("id"), call.page, for: call.user()) },
@@ -122,7 +122,7 @@ private enum DonorSchemas {
         "DonorDuplicate",
         [
             .member("donor", record) { $0.donor.records[0] }, .member("other", record) { $0.other.records[0] },
-            .member("same", .list(of: traits)) { $0.traits.map { "\($0)" } },
+            .member("same", .list(of: traits), "Empty if the names are only similar.") { $0.traits.map { "\($0)" } },
         ]
     )
 
@@ -143,6 +143,7 @@ private enum DonorSchemas {
         .text("firstName", .orAbsent) { $0.summary.whole.details.firstName },
         .text("lastName", .orAbsent) { $0.summary.whole.details.lastName },
         .flag("company") { $0.summary.whole.details.isCompany },
+        .text("language", .orAbsent, "The one that staff have recorded.") { $0.summary.whole.details.language?.name },
         .time("consentAt", .orAbsent, "When they last agreed to messages, or withdrew.") { $0.summary.whole.consentAt },
         .flag("emailCorrected") { $0.summary.whole.isEmailCorrected }, .flag("bounced") { $0.isBounced },
     ]

@@ -24,5 +24,8 @@ extension ProblemKind {
 extension OfflineGift.Method: NamedCase {}
 extension ReceivedGift.Source: NamedCase {}
 extension OrganizerMessage.Audience: NamedCase {}
+extension ImportAnswer: NamedCase {}
+extension ImportLine.Selection: NamedCase {}
+extension LegacyEncoding: NamedCase {}
 extension ImportDate.Order: NamedCase {}
 extension ImportLayout.DecimalMark: NamedCase {}

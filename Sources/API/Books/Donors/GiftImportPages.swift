@@ -54,7 +54,7 @@ struct GiftImportPages: PageGroup {
         let rows = page.items.map(\.record).map { upload in
             ListView.Row(
                 link: "\(visit.root)/imports/\(upload.id)",
-                cause: visit.event(upload.event)?.details.name ?? "",
+                cause: visit.names(of: upload.causes),
                 created: Moment(upload.createdAt, now: platform.services.now),
                 state: upload.status == .preview ? "Not confirmed" : CountText.capital(upload.status.name),
                 size: DonorsText.count(upload.status == .preview ? upload.preview.rows : upload.booked, "gift")
@@ -109,13 +109,31 @@ struct GiftImportPages: PageGroup {
         let found = try await find(call)
         var view = GiftImportView(found, try await DonorsVisit(call, platform), call.form)
         guard found.record.status != .preview else {
-            let page = try await imports.lines(of: found.record.id, call.page(limit: 50), for: call.user())
+            let page = try await imports.lines(of: found.record.id, .all, call.page(limit: 50), for: call.user())
             view.lines = page.items.map { .init($0, of: found.record) }
             view.tickableLines = view.lines.filter(\.canTick).map(\.line).joined(separator: " ")
+            view.answered = view.lines.filter(\.isAnswered)
+            view.askedLines = view.answered.map(\.line).joined(separator: " ")
+            if var plan = view.plan {
+                try await complete(&plan, of: found.record, for: call.user())
+                view.plan = plan
+            }
             (view.moreLines, view.cursor) = (call.next(page), try Self.cursor(call))
             return .page("gift-import-preview", view, title: "Check the import")
         }
         return .page("gift-import", view, title: view.headline, refreshSeconds: found.record.isBusy ? 2 : nil)
+    }
+
+    private func complete(_ plan: inout GiftImportView.Plan, of upload: GiftImport, for user: UserID) async throws {
+        if !plan.openTexts.isEmpty {
+            let open = try await imports.lines(of: upload.id, .open, PageRequest(limit: 50), for: user)
+            plan.openLines = open.items.map { .init($0, of: upload) }
+            plan.askedLines = plan.openLines.map(\.line).joined(separator: " ")
+        }
+        guard let days = upload.preview.forecast?.days else { return }
+        let snapshot = try await platform.services.database.snapshot()
+        let first = try await snapshot.firstDayOfBooks(of: upload.organization)
+        plan.note(days, firstDay: first, closed: try await snapshot.lastClosedDay(of: upload.organization))
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
@@ -132,6 +150,7 @@ struct GiftImportPages: PageGroup {
                     _ = try await imports.confirm(
                         upload.id,
                         seen: version,
+                        certifiedElsewhere: ["yes": true, "no": false][call.form.text("certifiedElsewhere") ?? ""],
                         by: user,
                         once: nil,
                         answer: GiftImportSchemas.begun
@@ -150,6 +169,25 @@ struct GiftImportPages: PageGroup {
         try call.page(limit: 1).after.map { Lists.cursor(to: $0, of: call.request) }
     }
 
+    private static func addAnswers(
+        _ form: inout Form,
+        of upload: GiftImport,
+        to correction: inout GiftImports.Correction
+    ) {
+        for line in (form.text("asked") ?? "").split(separator: " ").compactMap({ UInt32($0) }) {
+            let answer = form.optional("answer-\(line)", "Line \(line)", .choice(ImportAnswer.self))
+            if let answer { correction.answers.append((Int(line), answer)) }
+        }
+        for doubt in ImportDoubt.ofRows {
+            correction.otherAnswers[doubt] = form.optional("all-\(doubt.name)", "Rows", .choice(ImportAnswer.self))
+        }
+        for fund in upload.preview.forecast?.funds ?? [] {
+            if let event = form.text("fund-\(fund.id)").flatMap({ EventID($0) }) {
+                correction.funds.append((fund.id, event))
+            }
+        }
+    }
+
     private static func correction(_ form: inout Form, of upload: GiftImport) -> GiftImports.Correction {
         var correction = GiftImports.Correction()
         correction.dateOrder = form.optional("dateOrder", "Dates", .choice(ImportDate.Order.self))
@@ -162,7 +200,9 @@ struct GiftImportPages: PageGroup {
         }
         let shown = (form.text("shown") ?? "").split(separator: " ").compactMap { UInt32($0) }
         correction.lines = shown.map { (Int($0), form.isTicked("line-\($0)")) }
+        addAnswers(&form, of: upload, to: &correction)
         guard form.text("step") == "columns" else { return correction }
+        correction.encoding = form.optional("encoding", "Letters", .choice(LegacyEncoding.self))
         var columns: [ImportColumn: Int] = [:]
         for column in ImportColumn.allCases {
             let rule = IntegerRule.integer(0...Int64(ImportLayout.maxColumns - 1))

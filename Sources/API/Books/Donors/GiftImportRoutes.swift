@@ -11,13 +11,24 @@ struct GiftImportRoutes: RouteGroup {
     static let about = """
         Earlier gifts are imported from a CSV file or a workbook, as offline gifts. Upload the file, check the \
         preview, answer its `questions`, confirm, and poll until `status` is `done`. Refunds are deducted, and rows \
-        with errors are left out. A row that an earlier import has booked for the event is skipped or, if it has a \
-        transaction id, updated. No mail is sent. A preview is deleted after a day.
+        with errors are left out. A row that an earlier import has booked is skipped or, if it has a transaction \
+        id, updated. `plan` compares the rows with all gifts of the organization, and its `warnings` can be \
+        answered but need not be. No mail is sent. A preview is deleted after a day.
         """
-    static let problems = [hasQuestions, running]
+    static let problems = [hasQuestions, running, changedSince]
 
     private static let hasQuestions = ProblemKind("import-has-questions", 409, "The import has open questions.")
     private static let running = ProblemKind("import-running", 409, "Another import is running.")
+    private static let changedSince = ProblemKind(
+        "import-changed-since",
+        409,
+        "A later change prevents undoing the import."
+    )
+    private static let selection = QueryParameter(
+        "select",
+        .choice(ImportLine.Selection.self),
+        "`questioned` for the rows with a question, `open` for those without an answer."
+    )
     private static let event = QueryParameter("eventId", .id(EventID.self), "The event that gets the gifts. Required.")
     private static let sheet = QueryParameter("sheet", .text(1...100), "Required if several sheets have gifts.")
     private static let path = "/v1/imports/{import}"
@@ -38,8 +49,8 @@ struct GiftImportRoutes: RouteGroup {
                 "Uploads a file of gifts, and returns its preview.",
                 details: """
                     The body is the file itself: up to 1,000,000 rows, separated by commas, semicolons or tabs, in \
-                    UTF-8, UTF-16 or Windows-1252. Titles above the header and empty rows are ignored. It may also \
-                    be an .xlsx workbook of up to 25 MiB, which unpacks to at most 200 MiB.
+                    UTF-8, UTF-16, Windows-1252 or Windows-1250. Titles above the header and empty rows are \
+                    ignored. It may also be an .xlsx workbook of up to 25 MiB, which unpacks to at most 200 MiB.
                     """,
                 for: .users(foreign: 404),
                 key: .optional,
@@ -103,10 +114,16 @@ struct GiftImportRoutes: RouteGroup {
                 .get(Self.path + "/rows"),
                 "Lists the rows of an import that is not confirmed, with what would become of each.",
                 for: .users(foreign: 404),
+                query: [Self.selection],
                 reply: .page(GiftImportSchemas.line),
                 problems: [.illegalTransition]
             ) { call in
-                try await imports.lines(of: call.id("import"), call.page, for: call.user())
+                try await imports.lines(
+                    of: call.id("import"),
+                    call.parameter(Self.selection) ?? .all,
+                    call.page,
+                    for: call.user()
+                )
             },
             Route(
                 .patch(Self.path),
@@ -149,11 +166,11 @@ struct GiftImportRoutes: RouteGroup {
             },
             Route(
                 .post(Self.path + "/undo"),
-                "Starts deleting the gifts of a finished import, and the contacts that only they needed. Idempotent.",
+                "Starts reversing a finished import: its gifts, the contacts that only they needed, its changes. Idempotent.",
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(GiftImportSchemas.full, statuses: [202]),
-                problems: [Self.running, .illegalTransition]
+                problems: [Self.running, Self.changedSince, .illegalTransition]
             ) { call in
                 try await imports.undo(
                     call.id("import"),

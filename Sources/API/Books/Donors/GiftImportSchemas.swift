@@ -24,7 +24,38 @@ package enum GiftImportSchemas {
                 .list(of: .object(lineChoice), 0...200),
                 "Unticks rows, or ticks them again."
             ) ?? []
+        addAnswers(&body, to: &correction)
         return correction
+    }
+
+    private static func addAnswers(_ body: inout Body, to correction: inout GiftImports.Correction) {
+        correction.answers =
+            body.optional("answers", .list(of: .object(answer), 0...200), "Answers the questions of rows.") ?? []
+        correction.otherAnswers =
+            body.optional("otherAnswers", .object(otherAnswers), "Answers all rows that still lack an answer.") ?? [:]
+        correction.funds =
+            body.optional("funds", .list(of: .object(fundChoice), 0...100), "Assigns funds to events.") ?? []
+        correction.encoding = body.optional("encoding", .choice(LegacyEncoding.self))
+        correction.certifiedElsewhere = body.optional(
+            "certifiedElsewhere",
+            .flag,
+            "Whether the gifts got tax receipts, or were claimed for Gift Aid, elsewhere."
+        )
+    }
+
+    @Sendable private static func answer(_ body: inout Body) -> (line: Int, answer: ImportAnswer) {
+        let line = body.required("line", IntegerRule.integer(1...Int64(GiftImport.maxBytes)))
+        return (Int(line), body.required("answer", .choice(ImportAnswer.self)))
+    }
+
+    @Sendable private static func otherAnswers(_ body: inout Body) -> [ImportDoubt: ImportAnswer] {
+        var answers: [ImportDoubt: ImportAnswer] = [:]
+        for doubt in ImportDoubt.ofRows { answers[doubt] = body.optional(doubt.name, .choice(ImportAnswer.self)) }
+        return answers
+    }
+
+    @Sendable private static func fundChoice(_ body: inout Body) -> (id: String, event: EventID) {
+        (body.required("id", .text(1...20)), body.required("eventId", .id(EventID.self)))
     }
 
     @Sendable private static func valueChoice(_ body: inout Body) -> (id: String, isIncluded: Bool) {
@@ -45,7 +76,7 @@ package enum GiftImportSchemas {
         return columns
     }
 
-    static let full = ResponseSchema<GiftImport>("GiftImport", basics + layout + preview + rules)
+    static let full = ResponseSchema<GiftImport>("GiftImport", basics + layout + preview + rules + planning)
 
     private static let basics: [ResponseSchema<GiftImport>.Member] = [
         .id("id") { $0.id }, .id("organizationId") { $0.organization }, .id("eventId") { $0.event },
@@ -105,6 +136,61 @@ package enum GiftImportSchemas {
         },
     ]
 
+    private static let planning: [ResponseSchema<GiftImport>.Member] = [
+        .member("encoding", .choice(LegacyEncoding.allCases.map(\.name)), .orAbsent, "Absent for Unicode.") {
+            $0.layout?.encoding?.name
+        },
+        .member("certifiedElsewhere", .flag, .orAbsent) { $0.layout?.rules?.certifiedElsewhere },
+        .member("plan", plan, .orAbsent, "The comparison with the books, at the time of the preview.") { upload in
+            upload.preview.forecast.map { (upload, $0) }
+        },
+    ]
+
+    private static let plan = ResponseSchema<(upload: GiftImport, forecast: ImportForecast)>(
+        "ImportPlan",
+        [
+            .integer("new") { Int64($0.forecast.new) }, .integer("known") { Int64($0.forecast.known) },
+            .integer("probablyKnown") { Int64($0.forecast.probablyKnown) },
+            .integer("replacing") { Int64($0.forecast.replacing) },
+            .integer("ownCharges", "The known rows that this site has charged.") { Int64($0.forecast.ownCharges) },
+            .integer("refunding", "The known rows that add a refund.") { Int64($0.forecast.refunding) },
+            .integer("bookable", "The gifts that confirming would add.") { Int64($0.forecast.bookable) },
+            .member("sum", .money) { Money($0.forecast.bookableSum, $0.upload.currency) },
+            .member("earliestDate", .date, .orNull, "Of the rows that are not known.") { $0.forecast.days?.lowerBound },
+            .member("funds", .list(of: fund)) { plan in plan.forecast.funds.map { ($0, plan.upload.cause(of: $0)) } },
+            .member("warnings", .list(of: warning), "What lacks an answer.") { plan in
+                plan.forecast.openDoubts.map { ($0, plan.forecast) }
+            },
+        ]
+    )
+
+    private static let fund = ResponseSchema<(fund: ImportForecast.Fund, event: EventID?)>(
+        "ImportFund",
+        [
+            .text("id") { $0.fund.id }, .text("value") { $0.fund.label }, .integer("count") { Int64($0.fund.count) },
+            .integer("sum") { $0.fund.sum }, .id("eventId", .orNull, "Null for the import's own event.") { $0.event },
+            .id("suggestedEventId", .orNull, "The event that has its name.") { $0.fund.suggestion },
+        ]
+    )
+
+    private static let warning = ResponseSchema<(doubt: ImportDoubt, forecast: ImportForecast)>(
+        "ImportWarning",
+        [
+            .choice("topic", ImportDoubt.allCases.map(\.name)) { $0.doubt.name },
+            .integer("count") { Int64($0.forecast.open[$0.doubt, default: 0]) },
+            .text("text") { $0.forecast.text(of: $0.doubt) },
+        ]
+    )
+
+    private static let match = ResponseSchema<ReceivedGift>(
+        "ImportMatch",
+        [
+            .text("id") { "\($0.id)" }, .id("eventId") { $0.event }, .text("name", .orNull) { $0.donor?.name },
+            .integer("amount") { $0.money.amount }, .member("date", .date) { $0.date },
+            .text("reference", .orNull) { $0.reference },
+        ]
+    )
+
     private static let value = ResponseSchema<ImportValue>(
         "ImportValue",
         [
@@ -126,6 +212,10 @@ package enum GiftImportSchemas {
             .text("email", .orNull) { $0.donor?.email }, .text("address", .orNull) { $0.donor?.address },
             .integer("amount", .orNull, "Before refunds; negative if the money went out.") { $0.amount },
             .integer("refunded") { $0.refunded }, .member("date", .date, .orNull) { $0.date },
+            .member("standing", .choice(ImportStanding.allCases.map(\.rawValue)), .orAbsent) { $0.standing?.rawValue },
+            .member("question", .choice(ImportDoubt.ofRows.map(\.name)), .orAbsent) { $0.doubt?.name },
+            .member("answer", .choice(ImportAnswer.allCases.map(\.name)), .orAbsent) { $0.answer?.name },
+            .member("gift", match, .orAbsent, "The gift that the row resembles or would void.") { $0.gift },
         ]
     )
 

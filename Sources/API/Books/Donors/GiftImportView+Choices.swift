@@ -22,6 +22,10 @@ extension GiftImportView {
         let who: String
         let detail: String
         let reason: String?
+        let standing: String?
+        let question: String
+        let answers: [DonorsOption]
+        let isAnswered: Bool
         let canTick: Bool
         let isTicked: Bool
 
@@ -36,6 +40,13 @@ extension GiftImportView {
                 row.date.map(DonorsText.day), row.donor?.email, row.donor?.address?.replacing("\n", with: ", "),
             ].compactMap(\.self).joined(separator: " · ")
             reason = row.outcome == .undecided ? "It depends on your answer." : row.reason
+            (standing, answers, isAnswered) = (row.standingText, row.answerOptions, row.answer != nil)
+            question =
+                switch row.doubt {
+                case .refund: "This money went to a donor who had given the same amount."
+                case .giftAid: "Record HMRC's payment of a claim on the claim's page, not as a gift."
+                default: standing ?? ""
+                }
             isTicked = rules?.excludedLines.contains(row.line) != true
             canTick = rules != nil && (row.hasEffect || !isTicked)
         }

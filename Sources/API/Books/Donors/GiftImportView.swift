@@ -23,13 +23,17 @@ struct GiftImportView: Sendable {
     }
 
     let headline: String
-    let event: String
+    /// Nil if the gifts go to several causes.
+    let event: String?
     let cause: String
     let version: String
     let rows: String
     let sum: String
     let isDuplicate: Bool
     let canConfirm: Bool
+    let booksGifts: Bool
+    let isPlanned: Bool
+    var plan: Plan?
     let columnQuestion: String?
     let showsColumns: Bool
     let questions: [Question]
@@ -45,7 +49,10 @@ struct GiftImportView: Sendable {
     let deducted: String?
     let updated: String?
     let repeated: String?
+    let unasked: String?
     var lines: [Line] = []
+    var answered: [Line] = []
+    var askedLines = ""
     var tickableLines = ""
     var cursor: String?
     var moreLines: String?
@@ -54,6 +61,7 @@ struct GiftImportView: Sendable {
     let hasMoreErrors: Bool
     let dateOrders: [DonorsOption]
     let decimalMarks: [DonorsOption]
+    let encodings: [DonorsOption]
     let booked: String
     let bookedSum: String
     let skipped: String?
@@ -66,22 +74,29 @@ struct GiftImportView: Sendable {
     init(_ stored: Stored<GiftImport>, _ visit: DonorsVisit, _ form: Form) {
         let (upload, preview) = (stored.record, stored.record.preview)
         headline = Self.headline(upload.status)
-        event = upload.event.description
-        cause = visit.event(upload.event)?.details.name ?? ""
+        let (forecast, causes) = (preview.forecast, upload.causes)
+        let isOpen = !preview.questions.isEmpty || forecast?.open.isEmpty == false
+        event = causes.count > 1 ? nil : upload.event.description
+        cause = visit.names(of: causes)
+        (isPlanned, plan) = (upload.isPlanned, Plan(upload, visit))
         version = "\(stored.version.rawValue)"
-        rows = DonorsText.count(preview.rows, "gift")
-        sum = MoneyText.short(Money(preview.sum, upload.currency))
+        rows = DonorsText.count(forecast?.bookable ?? preview.rows, "gift")
+        sum = MoneyText.short(Money(forecast?.bookableSum ?? preview.sum, upload.currency))
+        booksGifts = forecast?.bookable != 0
         isDuplicate = upload.duplicateOf != nil
-        canConfirm = preview.questions.isEmpty && preview.rows > 0 && upload.duplicateOf == nil
-        columnQuestion = preview.questions.first { $0.topic == .columns }?.text
+        canConfirm = !isOpen && preview.rows > 0 && upload.duplicateOf == nil
+        columnQuestion =
+            preview.questions.first { $0.topic == .columns }?.text
+            ?? (forecast?.open[.columns] == nil ? nil : forecast?.text(of: .columns))
         showsColumns = columnQuestion != nil || !form.faults.isEmpty
         questions = preview.questions.filter { $0.topic != .columns && $0.topic != .values }.map { question in
             Question(field: question.topic.name, text: question.text, choices: question.choices.map(Self.option))
         }
         hasRules = upload.layout?.rules != nil
-        hasNoGifts = preview.questions.isEmpty && preview.rows == 0 && !isDuplicate
+        hasNoGifts = !isOpen && preview.rows == 0 && !isDuplicate
         canOnlyUpdate = hasNoGifts && preview.leftOut > 0
-        columns = (hasRules ? ImportColumn.allCases : ImportColumn.basic).map { Self.column($0, of: upload, form) }
+        columns = (hasRules ? ImportColumn.allCases : ImportColumn.basic).filter { upload.isPlanned || !$0.needsPlan }
+            .map { Self.column($0, of: upload, form) }
         valueQuestion = preview.questions.first { $0.topic == .values }?.text
         valueGroups = Self.valueGroups(of: upload)
         let unused = upload.layout.map { $0.unusedColumns.map($0.title) } ?? []
@@ -90,6 +105,7 @@ struct GiftImportView: Sendable {
         deducted = preview.deducted == 0 ? nil : MoneyText.short(Money(preview.deducted, upload.currency))
         updated = upload.updated == 0 ? nil : DonorsText.count(upload.updated, "gift")
         repeated = upload.repeated == 0 || upload.booked == 0 ? nil : DonorsText.count(upload.repeated, "gift")
+        unasked = upload.booked == 0 ? nil : forecast?.open[.probablyKnown].map { DonorsText.count($0, "row") }
         errors = preview.errors.map { LineError(line: "\($0.line)", detail: $0.detail) }
         errorCount = preview.errorCount == 0 ? nil : DonorsText.count(preview.errorCount, "row")
         hasMoreErrors = preview.errorCount > preview.errors.count
@@ -105,12 +121,17 @@ struct GiftImportView: Sendable {
         decimalMarks = (mark == nil ? [] : ImportLayout.DecimalMark.allCases).map {
             DonorsOption(value: $0.name, text: $0 == .point ? "1,250.00" : "1.250,00", isChosen: $0 == mark)
         }
+        let encoding = upload.layout?.encoding
+        encodings = (encoding == nil ? [] : LegacyEncoding.allCases).map {
+            let text = $0 == .western ? "Western European (è, ñ, ø)" : "Central European (č, ł, ř)"
+            return DonorsOption(value: $0.name, text: text, isChosen: $0 == encoding)
+        }
         booked = DonorsText.count(upload.booked, "gift")
         bookedSum = MoneyText.short(Money(upload.bookedSum, upload.currency))
         skipped = upload.skipped == 0 ? nil : DonorsText.count(upload.skipped, "row")
         isRunning = upload.status == .running
         isBusy = upload.isBusy
-        canUndo = upload.status == .done && upload.booked > 0
+        canUndo = upload.status == .done && upload.booked + upload.changeCount > 0
         progress = "\(min(preview.rows, upload.booked + upload.skipped + upload.updated))"
         progressEnd = "\(max(1, preview.rows))"
     }
@@ -148,6 +169,14 @@ struct GiftImportView: Sendable {
     }
 }
 
+extension DonorsVisit {
+    /// - Parameter causes: An import's own, and those of its funds.
+    func names(of causes: [EventID]) -> String {
+        causes.count > 3
+            ? "\(causes.count) causes" : causes.compactMap { event($0)?.details.name }.joined(separator: ", ")
+    }
+}
+
 extension ImportColumn {
     var label: String {
         switch self {
@@ -170,6 +199,10 @@ extension ImportColumn {
         case .houseNumber: "House number"
         case .addressLine2: "Second address line"
         case .postalCode: "Postal code"
+        case .fund: "Fund or campaign"
+        case .valueReceived: "Value received"
+        case .benefit: "What the donor received"
+        case .noTaxReceipt: "No tax receipt"
         default: CountText.capital(name)
         }
     }

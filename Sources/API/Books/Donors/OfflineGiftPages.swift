@@ -29,6 +29,7 @@ struct OfflineGiftPages: PageGroup {
         [
             PageRoute(Self.path + "/new", for: .users, show: showForm, send: record),
             PageRoute(Self.path + "/{gift}", for: .users, show: show),
+            PageRoute(Self.path + "/{gift}/tax-terms", for: .users, show: showTerms, send: saveTerms),
             PageRoute(Self.path + "/{gift}/void", for: .users, show: showVoiding, send: void),
             PageRoute(Self.path + "/{gift}/receipt.pdf", for: .users) { call in
                 guard let respond = receipt.respond else { throw Problem.notFound() }
@@ -43,6 +44,7 @@ struct OfflineGiftPages: PageGroup {
         let causes: [DonorsOption]
         let chosen: DonorCard?
         let hasMail: Bool
+        let opensTerms: Bool
     }
 
     @Sendable private func showForm(_ call: PageCall) async throws -> PageReply {
@@ -56,7 +58,8 @@ struct OfflineGiftPages: PageGroup {
         let view = FormView(
             causes: visit.causeOptions(chosen: form.text("event")),
             chosen: chosen.map { DonorCard($0.id, $0.details, visit) },
-            hasMail: try await platform.organizerMessages.quota(of: visit.organization, for: visit.user).hasMail
+            hasMail: try await platform.organizerMessages.quota(of: visit.organization, for: visit.user).hasMail,
+            opensTerms: TaxTerms.areStated(in: form)
         )
         return .page("offline-gift-form", view, title: "Record a gift", form: form)
     }
@@ -86,7 +89,7 @@ struct OfflineGiftPages: PageGroup {
         let amount = form.amount("amount", "Amount", in: event.currency) ?? 1
         let date = form.required("date", "Received on", .date)
         let method = form.required("method", "Payment method", .choice(OfflineGift.Method.self))
-        let isNamed = ["name", "email", "address"].contains { form.text($0) != nil }
+        let isNamed = ["name", "email", "address", "company"].contains { form.text($0) != nil }
         var entry = OfflineGiftEntry(
             amount: amount,
             date: date,
@@ -96,6 +99,7 @@ struct OfflineGiftPages: PageGroup {
             note: form.optional("note", "Note", OfflineGiftSchemas.note)
         )
         entry.showsName = form.isTicked("showName")
+        entry.terms = TaxTerms.read(from: &form, in: event.currency)
         let contact = form.optional("contact", "Donor", .id(DonorID.self))
         let sendsReceipt = form.isTicked("sendReceipt")
         if sendsReceipt, contact == nil, form.text("email") == nil {
@@ -118,7 +122,13 @@ struct OfflineGiftPages: PageGroup {
         let donorLink: String?
         let reference: String?
         let remark: String?
+        let benefit: String?
+        let valueReceived: String
+        let isDeductible: Bool
+        let opensTerms = true
         let importLink: String?
+        let refunds: [String]
+        let isHistory: Bool
         let isVoid: Bool
         let wasRecorded: Bool
         let wasMailed: Bool
@@ -140,7 +150,12 @@ struct OfflineGiftPages: PageGroup {
             donorLink: found.contact.map { "\(visit.root)/donors/\($0.id)" },
             reference: gift.reference,
             remark: gift.note,
+            benefit: gift.terms.benefit,
+            valueReceived: MoneyText.short(Money(gift.terms.valueReceived, gift.money.currency)),
+            isDeductible: gift.terms.isDeductible,
             importLink: gift.importID.map { "\(visit.root)/imports/\($0)" },
+            refunds: gift.refundTexts,
+            isHistory: gift.isHistory,
             isVoid: gift.isVoid,
             wasRecorded: !gift.isVoid && (call.query["recorded"] != nil || call.query["mailed"] != nil),
             wasMailed: call.query["mailed"] != nil
@@ -149,6 +164,29 @@ struct OfflineGiftPages: PageGroup {
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         .page("offline-gift", try await view(call), title: "An offline gift")
+    }
+
+    private func gift(_ call: PageCall) async throws -> OfflineGift {
+        try await gifts.gift(call.id("gift"), of: call.id("organization"), for: call.user()).gift
+    }
+
+    @Sendable private func showTerms(_ call: PageCall) async throws -> PageReply {
+        let (view, gift) = (try await view(call), try await gift(call))
+        if view.isVoid { return .redirect(view.link) }
+        var form = call.form
+        if call.request.isRead { gift.terms.suggest(in: &form, gift.money.currency) }
+        return .page("tax-terms", view, title: "Change the deductible part", form: form)
+    }
+
+    @Sendable private func saveTerms(_ call: PageCall) async throws -> PageReply {
+        let gift = try await gift(call)
+        let terms = try call.read { TaxTerms.read(from: &$0, in: gift.money.currency) }
+        return try await call.confirming("We are saving the change") {
+            try await call.repeating {
+                _ = try await gifts.setTerms(terms, of: gift.id, in: gift.organization, by: call.user())
+            }
+            return .redirect("/organizations/\(gift.organization)/offline-gifts/\(gift.id)")
+        }
     }
 
     @Sendable private func showVoiding(_ call: PageCall) async throws -> PageReply {

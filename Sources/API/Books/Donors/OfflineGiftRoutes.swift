@@ -7,7 +7,7 @@ struct OfflineGiftRoutes: RouteGroup {
     static let title = "Offline gifts"
     static let about = """
         Cash, cheques and transfers that an organization received itself. They count in `offline` of an event's totals, \
-        and never in `raised`, `count` or the balance. They can be voided, but not refunded, matched or paid out. \
+        and never in `raised`, `count` or the balance. They are never matched or paid out. \
         Their donors are contacts of the organization: two gifts have the same contact if name and e-mail address agree \
         and, without an e-mail address, the postal addresses do not differ.
         """
@@ -28,7 +28,7 @@ struct OfflineGiftRoutes: RouteGroup {
         contacts = platform.donorContacts
     }
 
-    var routes: [Route] { giftRoutes + contactRoutes }
+    var routes: [Route] { giftRoutes + changeRoutes + contactRoutes }
 
     private var giftRoutes: [Route] {
         let path = Endpoint.recordOfflineGift.path + "/{gift}"
@@ -73,9 +73,59 @@ struct OfflineGiftRoutes: RouteGroup {
                     OfflineGiftSchemas.gift.recorded($0, status: 200)
                 }
             },
+            Route(
+                .put(path + "/tax-terms"),
+                "Sets how much of an offline gift is deductible. Its receipt is replaced. Idempotent.",
+                details: "An empty object makes all of it deductible.",
+                for: .users(foreign: 404),
+                body: TaxTerms.read(_:),
+                reply: .value(OfflineGiftSchemas.gift),
+                problems: [.notPaid, .upgradeNotFinished]
+            ) { call in
+                try await gifts.setTerms(call.body, of: call.id("gift"), in: call.id("id"), by: call.user())
+            },
             receipt(),
         ]
     }
+
+    private var changeRoutes: [Route] {
+        func route(_ endpoint: Endpoint, _ summary: String, _ body: @escaping ChangeReader) -> Route {
+            Route(
+                endpoint,
+                summary,
+                for: .users(foreign: 404),
+                key: .optional,
+                body: body,
+                reply: .recorded(OfflineGiftSchemas.gift, statuses: [200]),
+                problems: [.illegalTransition, .upgradeNotFinished]
+                    + (endpoint.path == Endpoint.moveOfflineGift.path ? [.eventClosed, .balanceLimit] : [])
+            ) { call in
+                try await gifts.apply(
+                    call.body,
+                    to: call.id("gift"),
+                    of: call.id("id"),
+                    by: call.user(),
+                    once: call.key
+                ) {
+                    OfflineGiftSchemas.gift.recorded($0, status: 200)
+                }
+            }
+        }
+        let amount = IntegerRule(range: 1...OfflineGift.maxAmount, unit: "minor units")
+        return [
+            route(.moveOfflineGift, "Moves an offline gift to another cause in the same currency. Idempotent.") {
+                .move(to: $0.required("eventId", .id(EventID.self)))
+            },
+            route(.refundOfflineGift, "Records that a part of an offline gift went back. No money moves.") {
+                .refund($0.required("amount", amount), on: $0.required("date", .date, "The day of the refund."))
+            },
+            route(.removeOfflineRefund, "Removes the refund of an offline gift that was recorded last.") { _ in
+                .removeRefund
+            },
+        ]
+    }
+
+    private typealias ChangeReader = @Sendable (inout Body) -> OfflineGifts.Change
 
     /// - Parameter organization: The name of the path parameter, which differs on pages.
     func receipt(organization: String = "id") -> Route {
@@ -156,6 +206,7 @@ struct ContactChange {
     let firstName: Change<String>
     let lastName: Change<String>
     let isCompany: Bool?
+    let language: Change<Language>
 
     @Sendable static func read(_ body: inout Body) -> Self {
         Self(
@@ -165,7 +216,8 @@ struct ContactChange {
             allowsContact: body.change("allowContact", .flag),
             firstName: body.removableChange("firstName", OfflineGiftSchemas.name),
             lastName: body.removableChange("lastName", OfflineGiftSchemas.name),
-            isCompany: body.change("company", .flag)
+            isCompany: body.change("company", .flag),
+            language: body.removableChange("language", .choice(Language.self))
         )
     }
 
@@ -177,6 +229,7 @@ struct ContactChange {
         firstName.apply(to: &details.firstName)
         lastName.apply(to: &details.lastName)
         details.isCompany = isCompany ?? details.isCompany
+        language.apply(to: &details.language)
     }
 }
 
@@ -197,6 +250,7 @@ package enum OfflineGiftSchemas {
         details.firstName = body.optional("firstName", name)
         details.lastName = body.optional("lastName", name)
         details.isCompany = body.optional("company", .flag) ?? false
+        details.language = body.optional("language", .choice(Language.self), "Defaults to the organization's.")
         return details
     }
 
@@ -212,6 +266,7 @@ package enum OfflineGiftSchemas {
             note: body.optional("note", note)
         )
         entry.showsName = body.optional("showName", .flag, "Whether public pages may name the donor.") ?? false
+        entry.terms = TaxTerms.read(&body)
         let contact = body.alternative(
             "contactId",
             .id(DonorID.self),
@@ -227,7 +282,22 @@ package enum OfflineGiftSchemas {
         return OfflineGifts.Draft(event: event, entry: entry, contact: contact, sendsReceipt: sendsReceipt)
     }
 
-    static let gift = ResponseSchema<OfflineGift>("OfflineGift", giftBasics + giftDetails)
+    static let gift = ResponseSchema<OfflineGift>("OfflineGift", giftBasics + giftDetails + giftTerms + giftBooks)
+
+    private static let giftBooks: [ResponseSchema<OfflineGift>.Member] = [
+        .member("refunds", .list(of: refund)) { $0.refunds },
+        .flag("history", "True if it is older than the first day of the books, and not in them.") { $0.isHistory },
+    ]
+
+    private static let refund = ResponseSchema<OfflineRefund>(
+        "OfflineRefund",
+        [.member("date", .date) { $0.date }, .integer("amount") { $0.amount }]
+    )
+
+    private static let giftTerms: [ResponseSchema<OfflineGift>.Member] = [
+        .text("benefit", .orAbsent) { $0.terms.benefit }, .integer("valueReceived") { $0.terms.valueReceived },
+        .flag("noTaxReceipt") { !$0.terms.isDeductible },
+    ]
 
     private static let giftBasics: [ResponseSchema<OfflineGift>.Member] = [
         .id("id") { $0.id }, .id("organizationId") { $0.organization }, .id("eventId") { $0.event },
@@ -252,7 +322,7 @@ package enum OfflineGiftSchemas {
             .integer("gifts") { Int64($0.giftCount) }, .member("given", .list(of: .money)) { $0.given.all },
             .text("firstName", .orAbsent) { $0.details.firstName },
             .text("lastName", .orAbsent) { $0.details.lastName },
-            .flag("company") { $0.details.isCompany },
+            .flag("company") { $0.details.isCompany }, .text("language", .orAbsent) { $0.details.language?.name },
         ]
     )
 
@@ -272,5 +342,8 @@ package enum OfflineGiftSchemas {
 
 extension Endpoint {
     package static let recordOfflineGift = Endpoint.post("/v1/organizations/{id}/offline-gifts")
+    static let moveOfflineGift = Endpoint.post(recordOfflineGift.path + "/{gift}/cause")
+    static let refundOfflineGift = Endpoint.post(recordOfflineGift.path + "/{gift}/refunds")
+    static let removeOfflineRefund = Endpoint.post(recordOfflineGift.path + "/{gift}/remove-refund")
     package static let createContact = Endpoint.post("/v1/organizations/{id}/contacts")
 }

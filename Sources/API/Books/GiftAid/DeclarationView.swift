@@ -26,5 +26,5 @@ struct DeclarationView: Sendable {
 }
 
 extension TaxDetails {
-    var addressLine: String { [street, town, region, postalCode, country].compactMap(\.self).joined(separator: ", ") }
+    var addressLine: String { address.split(separator: "\n").joined(separator: ", ") }
 }

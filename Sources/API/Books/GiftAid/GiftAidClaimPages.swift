@@ -19,6 +19,7 @@ struct GiftAidClaimPages: OrganizerPageGroup {
                 send: claim
             ),
             PageRoute(GiftAidVisit.path + "/claims/{claim}", for: .users, show: showOne, send: withdraw),
+            PageRoute(GiftAidVisit.path + "/claims/{claim}/payment", for: .users, show: showPayment, send: setPaid),
         ]
     }
 
@@ -79,6 +80,28 @@ struct GiftAidClaimPages: OrganizerPageGroup {
         let claim = GiftAidClaimView(try await visit.giftAid.schedule(call.id("claim")), visit)
         let view = ClaimView(claim: claim)
         return .page("gift-aid-claim", view, title: "Gift Aid claim " + claim.id)
+    }
+
+    @Sendable private func showPayment(_ call: PageCall) async throws -> PageReply {
+        let visit = try await GiftAidVisit(call, platform)
+        let claim = try await visit.giftAid.schedule(call.id("claim")).claim
+        var form = call.form
+        if call.request.isRead {
+            form.suggest((claim.paidOn ?? visit.day(at: platform.services.now)).description, for: "date")
+            form.suggest(Money(max(0, claim.paid ?? claim.due), GiftAidChoice.currency).decimal, for: "amount")
+        }
+        let view = ClaimView(claim: GiftAidClaimView(claim, visit))
+        return .page("gift-aid-payment", view, title: "HMRC’s payment", form: form)
+    }
+
+    @Sendable private func setPaid(_ call: PageCall) async throws -> PageReply {
+        let (visit, id) = (try await GiftAidVisit(call, platform), try call.id("claim", as: GiftAidClaimID.self))
+        let (day, amount) = try call.read { form in
+            let day = form.optional("date", "Paid on", .date)
+            return (day, form.amount("amount", "Amount", in: GiftAidChoice.currency, allowingZero: true))
+        }
+        try await call.repeating { _ = try await visit.giftAid.setPaid(id, on: day, amount: amount) }
+        return .redirect("\(visit.root)/claims/\(id)")
     }
 
     @Sendable private func withdraw(_ call: PageCall) async throws -> PageReply {

@@ -92,9 +92,19 @@ package struct GiftAidClaimRoutes: RouteGroup {
                 "Takes back the latest claim, if HMRC has not accepted it. Idempotent.",
                 for: .users(foreign: 403),
                 reply: .value(GiftAidSchemas.claim),
-                problems: [Self.laterClaim, .upgradeNotFinished]
+                problems: [Self.laterClaim, .illegalTransition, .upgradeNotFinished]
             ) { call in
                 try await platform.giftAid(call).withdraw(call.id("claim"))
+            },
+            Route(
+                .put(Self.path + "/claims/{claim}/payment"),
+                "Records or corrects HMRC's payment of a claim, for the books.",
+                for: .users(foreign: 403),
+                body: Self.payment,
+                reply: .value(GiftAidSchemas.claim),
+                problems: [Self.withdrawn, .upgradeNotFinished]
+            ) { call in
+                try await platform.giftAid(call).setPaid(call.id("claim"), on: call.body.day, amount: call.body.amount)
             },
         ]
     }
@@ -128,6 +138,18 @@ package struct GiftAidClaimRoutes: RouteGroup {
                 try await platform.giftAid(call).setExcluded(false, gift: call.id("gift", as: TransferID.self).rawValue)
             },
         ]
+    }
+
+    @Sendable private static func payment(_ body: inout Body) -> (day: CalendarDate?, amount: Int64?) {
+        let day = body.alternative(
+            "date",
+            .date,
+            "The day on which it reached the bank. Without it, the claim is unpaid."
+        )
+        let pence = IntegerRule(range: 0...OfflineGift.maxAmount, unit: "pence")
+        let amount = body.alternative("amount", pence, "`tax` less `overclaimedTax` by default.")
+        body.check(amount == nil || day != nil, at: "date", code: "missing", "is required with `amount`")
+        return (day, amount)
     }
 
     @Sendable private static func selection(_ body: inout Body) -> GiftAid.Selection {

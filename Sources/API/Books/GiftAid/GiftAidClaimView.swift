@@ -11,9 +11,9 @@ struct GiftAidClaimView: Sendable {
         let details: String
         let amount: String
 
-        fileprivate init(_ line: GiftAidLine) {
+        fileprivate init(_ line: GiftAidLine, remark: String? = nil) {
             (gift, declaration, who) = ("\(line.gift)", "\(line.declaration)", "\(line.firstName) \(line.lastName)")
-            details = "\(line.date.bookDay) · \(line.reason?.words ?? "\(line.house), \(line.postcode)")"
+            details = "\(line.date.bookDay) · \(remark ?? line.reason?.words ?? "\(line.house), \(line.postcode)")"
             amount = pounds(line.amount)
         }
     }
@@ -27,8 +27,10 @@ struct GiftAidClaimView: Sendable {
     let overclaimed: String?
     let hasMore: Bool
     let isWithdrawn: Bool
+    let payment: String?
     private(set) var gifts: [Line] = []
     private(set) var adjustments: [Line] = []
+    private(set) var held: [Line] = []
 
     init(_ claim: GiftAidClaim, _ visit: GiftAidVisit) {
         (id, day) = (claim.id.description, visit.day(at: claim.createdAt).bookDay)
@@ -36,14 +38,27 @@ struct GiftAidClaimView: Sendable {
         earliest = claim.earliestDate.map { GiftAidSchedule.cell($0) }
         overclaimed = claim.adjusted == 0 ? nil : GiftAidSchedule.cell(pence: claim.overclaimedTax)
         (hasMore, isWithdrawn) = (claim.hasMore, claim.isWithdrawn)
+        payment = claim.paidOn.map { "\(Self.pounds(claim.paid ?? 0)) on \($0.bookDay)" }
     }
 
     init(_ schedule: GiftAidSchedule, _ visit: GiftAidVisit) {
         self.init(schedule.claim, visit)
-        (gifts, adjustments) = (schedule.gifts.map(Line.init), schedule.adjustments.map(Line.init))
+        (gifts, adjustments) = (schedule.gifts.map { Line($0) }, schedule.adjustments.map { Line($0) })
+        held = schedule.held.map { Line($0.line, remark: $0.doubt.words) }
     }
 
     private static func pounds(_ pence: Int64) -> String { MoneyText.exact(Money(pence, GiftAidChoice.currency)) }
+}
+
+extension TaxDetails.Doubt {
+    fileprivate var words: String {
+        switch self {
+        case .couple: "It names more than one person"
+        case .company: "It names a company"
+        case .title: "It has a title instead of a first name"
+        case .address: "It has neither a full UK postcode nor another country"
+        }
+    }
 }
 
 extension GiftAidLine.Reason {

@@ -38,6 +38,7 @@ package enum GiftAidSchemas {
             .integer("overclaimedTax") { $0.overclaimedTax },
             .flag("more", "True if lines were left for the next claim.") { $0.hasMore },
             .flag("withdrawn") { $0.isWithdrawn },
+            .date("paidOn", .orAbsent) { $0.paidOn }, .integer("paid", .orAbsent) { $0.paid },
         ]
     )
 
@@ -46,6 +47,17 @@ package enum GiftAidSchemas {
         [
             .member("claim", claim) { $0.claim }, .member("gifts", .list(of: line)) { $0.gifts },
             .member("adjustments", .list(of: line)) { $0.adjustments },
+            .member("held", .list(of: held), "In a preview, the gifts whose declaration needs a correction.") {
+                $0.held
+            },
+        ]
+    )
+
+    private static let held = ResponseSchema<GiftAidSchedule.HeldGift>(
+        "GiftAidHeldGift",
+        [
+            .member("gift", line) { $0.line },
+            .choice("doubt", TaxDetails.Doubt.allCases.map { "\($0)" }) { "\($0.doubt)" },
         ]
     )
 

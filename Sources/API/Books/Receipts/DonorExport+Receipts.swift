@@ -20,8 +20,8 @@ extension DonorExport {
 
     private static func cells(of receipt: Receipt) -> [String?] {
         let (issuer, first, eligible) = (receipt.issuer, receipt.lines[0], receipt.sum(\.eligible))
-        // A tax receipt has certified its gift already.
-        let needsForm = receipt.isValid && receipt.isCertifiable && receipt.taxForm == nil && eligible.amount > 0
+        // A tax receipt has certified its gift already, and a small gift needs no form.
+        let needsForm = receipt.isValid && receipt.isCertifiable && receipt.printedForm == nil && eligible.amount > 0
         var cells: [String?] = [cell(receipt.issuedNumber), receipt.status, needsForm ? "yes" : "no"]
         cells += [receipt.replaces.first.map(cell), receipt.replacedBy.map(cell)]
         cells.append(receipt.issuedAt.map { NamedTimeZone(storedOrUTC: issuer.timeZone).date(at: $0).description })

@@ -49,6 +49,7 @@ struct ReceiptPages: OrganizerPageGroup {
         let rows: [Row]
         let more: String?
         let typed: String
+        let warning: String?
         let hasSettings: Bool
     }
 
@@ -61,10 +62,12 @@ struct ReceiptPages: OrganizerPageGroup {
         } else if let found = try await search(typed, visit) {
             return .redirect(Row(found).link)
         }
+        let settings = try await platform.receipts.settings(of: visit.id, for: call.user())
         let view = ListView(
             rows: page.items.map(Row.init),
             more: call.next(page),
             typed: typed,
+            warning: visit.identity.flatMap { settings.warning(for: $0, at: platform.services.now) },
             hasSettings: visit.role == .owner && visit.identity != nil
         )
         return .page("organization-receipts", view, title: "Receipts: " + visit.name)

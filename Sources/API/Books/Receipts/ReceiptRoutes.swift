@@ -37,7 +37,7 @@ package struct ReceiptRoutes: RouteGroup {
         self.printer = printer
     }
 
-    package var routes: [Route] { reading + files + changing + settings }
+    package var routes: [Route] { reading + files + changing + settings + signature }
 
     private var reading: [Route] {
         [
@@ -171,14 +171,57 @@ package struct ReceiptRoutes: RouteGroup {
             Route(
                 .put("/v1/organizations/{id}/receipt-settings"),
                 "Replaces the settings for future receipts. For owners.",
-                details: "Absent members are cleared. Those that the country requires must be present.",
+                details:
+                    "Absent members are cleared. Those that the country requires must be present. "
+                    + "A new `signatory` removes the signature.",
                 for: .users(foreign: 403),
                 body: ReceiptSchemas.newSettings,
                 reply: .value(ReceiptSchemas.settings),
                 problems: [.upgradeNotFinished]
             ) { call in
                 try await receipts.save(call.body, of: call.id("id"), by: call.user())
-                return call.body
+            },
+        ]
+    }
+
+    @Sendable private static func pictureBytesLimit(_ call: Call<Void>) -> Int { PictureConverter.bytesLimit }
+
+    private var signature: [Route] {
+        let body = Operation.BodyDescription(bytesLimit: PictureConverter.bytesLimit, mediaType: "image/png") {
+            (.string(), .string("@signature.png"))
+        }
+        let image = ResponseDescription(status: 200, about: "The signature.", schema: .string(), mediaType: "image/png")
+        return [
+            Route(
+                .receiptSignature,
+                "Returns the signature for future receipts. For owners.",
+                for: .users(foreign: 403),
+                reply: Reply<[UInt8]>([image]) { try Response(logo: $0, cacheControl: "no-store", $1.budget) }
+            ) { call in
+                try await receipts.signature(of: call.id("id"), for: call.user())
+            },
+            Route(
+                .put(Endpoint.receiptSignature.path),
+                "Sets the signature for future receipts. For owners.",
+                details: "The body is a JPEG, PNG or WebP file. Canada and France have no tax receipts without one.",
+                for: .users(foreign: 403),
+                largeBody: body,
+                bytesLimit: Self.pictureBytesLimit,
+                reply: .nothing,
+                problems: [.storageQuotaExceeded, .upgradeNotFinished]
+            ) { call in
+                try await platform.profiles.requireOwner(of: call.id("id"), Actor(user: call.user(), roles: []))
+                let png = try await PictureConverter.shared.logo(bytes: call.body.bytes[...]).content
+                try await receipts.setSignature(png, of: call.id("id"), by: call.user())
+            },
+            Route(
+                .delete(Endpoint.receiptSignature.path),
+                "Removes the signature from future receipts. For owners.",
+                for: .users(foreign: 403),
+                reply: .nothing,
+                problems: [.upgradeNotFinished]
+            ) { call in
+                try await receipts.setSignature(nil, of: call.id("id"), by: call.user())
             },
         ]
     }
@@ -193,6 +236,7 @@ extension Call {
 
 extension Endpoint {
     package static let printedReceipt = Endpoint.get(ReceiptRoutes.path + "/{number}/paper")
+    static let receiptSignature = Endpoint.get("/v1/organizations/{id}/receipt-signature")
     package static let exportReceipts = Endpoint.get(ReceiptRoutes.path + ".csv")
     package static let replaceReceipt = Endpoint.post(ReceiptRoutes.path + "/{number}/replace")
     package static let resendReceipt = Endpoint.post(ReceiptRoutes.path + "/{number}/resend")

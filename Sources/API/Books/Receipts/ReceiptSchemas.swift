@@ -35,21 +35,24 @@ package enum ReceiptSchemas {
             .id("id") { TransferID($0.gift) }, .id("eventId") { $0.event }, .text("cause") { $0.cause },
             .member("date", .date) { $0.date }, .member("amount", .money) { $0.money },
             .integer("returned", "Refunds and chargebacks.") { $0.returned },
-            .integer("valueReceived", "The value of tickets.") { $0.valueReceived },
+            .integer("valueReceived", "The value of tickets, or of what a donor received.") { $0.valueReceived },
             .integer("eligible", "The part that is a gift.") { $0.eligible },
         ]
     )
 
     static let settings = ResponseSchema<ReceiptSettings>(
         "ReceiptSettings",
-        [.text("country", .orNull) { $0.country?.name }]
+        [.text("country", .orNull) { $0.country?.name }, .flag("hasSignature") { $0.signature != nil }]
             + ReceiptSettings.Field.allCases.map { field in .text(field.name, .orNull) { $0.values[field] } }
     )
 
     @Sendable static func newSettings(_ body: inout Body) -> ReceiptSettings {
         var settings = ReceiptSettings(country: body.optional("country", .choice(CountryProfile.self)))
         for field in ReceiptSettings.Field.allCases {
-            settings.values[field] = body.optional(field.name, field.rule, field.hint)
+            settings.values[field] =
+                field == .exemptionDate
+                ? body.optional(field.name, .date, field.hint)?.description
+                : body.optional(field.name, field.rule, field.hint)
         }
         return settings
     }

@@ -2,13 +2,21 @@ internal import APIFrame
 internal import APIKit
 internal import APIPlatform
 
-/// An organization's country profile, signatory, legal text and bank details.
+/// An organization's country profile, signatory, signature, legal text and bank details.
 struct ReceiptSettingsPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
     var routes: [PageRoute] {
-        [PageRoute("/organizations/{organization}/receipt-settings", for: .users, show: show, send: save)]
+        [
+            PageRoute("/organizations/{organization}/receipt-settings", for: .users, show: show, send: save)
+                .acceptingUpload(bytesLimit: PictureConverter.bytesLimit)
+        ]
     }
+
+    private static let order: [ReceiptSettings.Field] = [
+        .signatory, .placeOfIssue, .purpose, .category, .taxOffice, .exemptionNotice, .exemptionDate, .legalText,
+        .bankDetails,
+    ]
 
     private struct Country: Sendable {
         let code: String
@@ -21,6 +29,7 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
         let hint: String
         let limit: Int
         let isLong: Bool
+        let isDate: Bool
         let field: FormField
 
         init(_ setting: ReceiptSettings.Field, _ form: Form) {
@@ -28,7 +37,7 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
             label = setting.label
             hint = setting.hint + (countries.isEmpty ? "" : " Required in \(countries.joined(separator: ", ")).")
             limit = setting.maxCharacters
-            isLong = setting.isLong
+            (isLong, isDate) = (setting.isLong, setting == .exemptionDate)
             let error = form.faults.first { $0.name == setting.name }?.detail
             field = FormField(name: setting.name, value: form.text(setting.name) ?? "", error: error)
         }
@@ -38,11 +47,13 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
         let countries: [Country]
         let inputs: [Input]
         let isSaved: Bool
+        let hasSignature: Bool
+        let warning: String?
     }
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let visit = try await OrganizationVisit(call, as: .owner, platform)
-        guard visit.identity != nil else { throw Problem.notFound() }
+        guard let identity = visit.identity else { throw Problem.notFound() }
         let settings = try await platform.receipts.settings(of: visit.id, for: call.user())
         var form = call.form
         if call.request.isRead {
@@ -53,8 +64,10 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
             countries: CountryProfile.allCases.map {
                 Country(code: $0.name, text: $0.title, isChosen: $0.name == form.text("country"))
             },
-            inputs: ReceiptSettings.Field.allCases.map { Input($0, form) },
-            isSaved: call.query["saved"] != nil
+            inputs: Self.order.map { Input($0, form) },
+            isSaved: call.query["saved"] != nil,
+            hasSignature: settings.signature != nil,
+            warning: settings.warning(for: identity, at: platform.services.now)
         )
         return .page("receipt-settings", view, title: "Receipts and invoices: " + visit.name, form: form)
     }
@@ -64,12 +77,16 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
         let settings = try call.read { form in
             var settings = ReceiptSettings(country: form.optional("country", "Country", .choice(CountryProfile.self)))
             for field in ReceiptSettings.Field.allCases {
-                settings.values[field] = form.optional(field.name, field.label, field.rule)
+                settings.values[field] =
+                    field == .exemptionDate
+                    ? form.optional(field.name, field.label, .date)?.description
+                    : form.optional(field.name, field.label, field.rule)
             }
             return settings
         }
+        let signature = try await call.convertedLogo("signature", "Signature")
         do {
-            try await call.repeating { try await platform.receipts.save(settings, of: visit.id, by: call.user()) }
+            try await call.repeating { _ = try await platform.receipts.save(settings, of: visit.id, by: call.user()) }
         } catch let error as DomainError where error.kind == .invalid {
             var form = call.form
             for fault in error.faults {
@@ -77,6 +94,11 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
                 form.refuse(field?.name ?? "country", field?.label ?? "Country", "It \(fault.detail).")
             }
             throw FormRejection(form: form)
+        }
+        if signature != nil || call.form.isTicked("removeSignature") {
+            try await call.repeating {
+                try await platform.receipts.setSignature(signature, of: visit.id, by: call.user())
+            }
         }
         return .redirect(visit.home + "/receipt-settings?saved=1")
     }

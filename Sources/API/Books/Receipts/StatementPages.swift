@@ -1,19 +1,21 @@
 internal import APIFrame
+internal import APIGiving
 internal import APIKit
 internal import APIPlatform
 internal import KVStore
 
-/// A donor's yearly statements, and the page on which an organization mails them.
+/// A donor's yearly statements, and an organization's year end.
 struct StatementPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
     /// The number of tax years that the organization's page offers.
     private static let offeredYears = 7
+    private static let pageSize = 50
 
     var routes: [PageRoute] {
         [
             PageRoute("/me/statements", for: .users, guests: .address, show: showOwn),
-            PageRoute("/organizations/{organization}/statements", for: .users, show: showMailings, send: mail),
+            PageRoute("/organizations/{organization}/statements", for: .users, show: showYearEnd, send: start),
         ]
     }
 
@@ -53,61 +55,107 @@ struct StatementPages: OrganizerPageGroup {
         let number: Int
         let label: String
         let isChosen: Bool
-        let isRunning: Bool
     }
 
-    private struct MailingRow: Sendable {
-        let label: String
+    private struct Mailing: Sendable {
         let when: String
         let sent: Int
         let isFinished: Bool
     }
 
-    private struct Mailings: Sendable {
+    private struct View: Sendable {
         let years: [Year]
-        /// For example `6 April`.
-        let start: String
-        let zone: String?
+        let year: Int
+        let yearLabel: String
+        let firstDay: String
+        let lastDay: String
+        let period: String
+        let isYearRunning: Bool
         let isApproved: Bool
         let hasMail: Bool
-        let mailings: [MailingRow]
+        /// False for an admin who is no manager, and during an upgrade.
+        let offersYearEnd: Bool
         /// The donor whose statements are offered for printing.
         let contact: String?
+        var warning: String?
+        var yearEnd: YearEndView?
+        var mailing: Mailing?
     }
 
-    @Sendable private func showMailings(_ call: PageCall) async throws -> PageReply {
+    @Sendable private func showYearEnd(_ call: PageCall) async throws -> PageReply {
         let visit = try await OrganizationVisit(call, as: .manager, platform)
-        let profile = visit.identity?.profile
+        let (profile, user, now) = (visit.identity?.profile, visit.actor.user, platform.services.now)
         let (start, current) = (profile?.taxYearStart ?? .january, platform.statements.currentYear(of: profile))
-        let chosen = call.form.text("year").flatMap { Int($0) } ?? current - 1
-        let clock = EventTimeFormatter(zone: profile?.timeZone, now: platform.services.now)
-        let mailings = try await ListCursor { try await platform.statements.mailings(of: visit.id, $0, visit.actor) }
-            .collect()
-        let view = Mailings(
-            years: (0..<Self.offeredYears).map { current - $0 }.filter(YearlyStatement.years.contains).map { year in
-                Year(number: year, label: start.label(of: year), isChosen: year == chosen, isRunning: year == current)
+        let asked = (call.form.text("year") ?? call.query["year"]).flatMap { Int($0) } ?? current - 1
+        let year = min(max(asked, YearlyStatement.years.lowerBound), current)
+        let (days, snapshot) = (start.days(of: year), try await platform.services.database.snapshot())
+        let isManager = try await snapshot.presentRole(of: user, in: visit.id).map { $0 >= .manager } ?? false
+        var view = View(
+            years: (0..<Self.offeredYears).map { current - $0 }.filter(YearlyStatement.years.contains).map {
+                Year(number: $0, label: start.label(of: $0), isChosen: $0 == year)
             },
-            start: "\(start.day) " + TimeText.Parts(date: start.days(of: 2001).lowerBound, hour: 0, minute: 0).month,
-            zone: profile?.timeZone.map { NamedTimeZone(storedOrUTC: $0).label },
-            isApproved: try await platform.services.database.snapshot().isApproved(visit.id),
+            year: year,
+            yearLabel: start.label(of: year),
+            firstDay: days.lowerBound.description,
+            lastDay: days.upperBound.description,
+            period: DonorsText.day(days.lowerBound) + " to " + DonorsText.day(days.upperBound),
+            isYearRunning: year == current,
+            isApproved: try await snapshot.isApproved(visit.id),
             hasMail: platform.notifications.hasMail,
-            mailings: mailings.map(\.record).map { mailing in
-                let (label, when) = (start.label(of: mailing.year), clock.text(mailing.startedAt))
-                return MailingRow(label: label, when: when, sent: mailing.sent, isFinished: mailing.isFinished)
-            },
+            offersYearEnd: isManager && platform.services.database.level >= .yearEnd,
             contact: call.query["contact"].flatMap { DonorID($0) }?.description
         )
-        return .page("organization-statements", view, title: "Annual statements: " + visit.name)
+        if view.contact != nil {
+            return .page("organization-statements", view, title: "Annual statements: " + visit.name)
+        }
+        let clock = EventTimeFormatter(zone: profile?.timeZone, now: now)
+        view.mailing = try await snapshot.statementMailing(of: visit.id, year: year).map {
+            Mailing(when: clock.text($0.startedAt), sent: $0.sent, isFinished: $0.isFinished)
+        }
+        if view.offersYearEnd {
+            let settings = try await platform.receipts.settings(of: visit.id, for: user)
+            view.warning = visit.identity.flatMap { settings.warning(for: $0, at: now) }
+            let state = try await platform.statements.yearEnd(year, of: visit.id, for: user)
+            let page = try await platform.statements.donors(of: state, call.page(limit: Self.pageSize), for: user)
+            let (more, checked) = (call.next(page).map { "\($0)&year=\(year)" }, clock.text(state.updatedAt))
+            if state.step > 0 { view.yearEnd = YearEndView(state, page.items, more: more, checked: checked, now: now) }
+        }
+        let refresh = view.yearEnd?.isRunning == true && call.request.isRead ? 2 : nil
+        return .page("organization-statements", view, title: "Year end: " + visit.name, refreshSeconds: refresh)
     }
 
-    @Sendable private func mail(_ call: PageCall) async throws -> PageReply {
+    /// Without a task, it mails every statement.
+    @Sendable private func start(_ call: PageCall) async throws -> PageReply {
         let visit = try await OrganizationVisit(call, as: .manager, platform)
-        let year = try call.read { $0.requiredNumber("year", "Tax year", 1970...9_998) }
-        let key = try call.key(for: .mailStatements.with(visit.id), choosing: .integer(year))
-        _ = try await call.runIdempotent {
-            try await platform.statements
-                .mail(year: Int(year), of: visit.id, visit.actor, once: key, answer: StatementRoutes.started)
+        let (year, task, revision) = try call.read { form in
+            (
+                form.requiredNumber("year", "Tax year", 1970...9_998),
+                form.optional("task", "Task", .choice(YearEnd.Task.self)),
+                form.number("revision", "Revision", YearEndSchemas.revision.range)
+            )
         }
-        return .redirect(visit.home + "/statements")
+        let (id, statements) = (visit.id, platform.statements)
+        let choice = JSONInput.array([.integer(year), .string(task?.name ?? "")])
+        let key = try call.key(for: (task == nil ? Endpoint.mailStatements : .startYearEnd).with(id), choosing: choice)
+        _ = try await call.runIdempotent {
+            guard let task else {
+                return try await statements.mail(
+                    year: Int(year),
+                    of: id,
+                    visit.actor,
+                    once: key,
+                    answer: StatementRoutes.started
+                )
+            }
+            let request = YearEnd.Request(task, year: Int(year), revision: revision.map { UInt64($0) })
+            return try await statements.start(
+                request,
+                of: id,
+                by: visit.actor.user,
+                once: key,
+                answer: YearEndSchemas.started
+            )
+        }
+        return .redirect(visit.home + "/statements?year=\(year)")
     }
 }

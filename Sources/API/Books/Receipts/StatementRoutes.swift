@@ -14,14 +14,19 @@ package struct StatementRoutes: RouteGroup {
         Dates are in the organization's time zone or, if it has none, in each event's. A tax year is named after the \
         calendar year of its first day.
         """
-    package static let problems = [mailedRecently]
+    package static let problems = [mailedRecently, yearEndRunning, yearEndChanged]
 
     private static let mailedRecently = ProblemKind("mailed-recently", 409, "These statements were mailed recently.")
-    private static let years = IntegerRule.integer(1970...9_998)
-    private static let year = QueryParameter<IntegerRule>("year", years, "Defaults to the tax year that is running.")
+    static let years = IntegerRule.integer(1970...9_998)
+    static let year = QueryParameter<IntegerRule>("year", years, "Defaults to the tax year that is running.")
+    private static let receipts = QueryParameter(
+        "receipts",
+        .flag,
+        "Whether the year's tax receipts follow. Those that have become possible are issued first."
+    )
 
-    private let platform: Platform
-    private let printer: PDFRoutes
+    let platform: Platform
+    let printer: PDFRoutes
 
     package init?(_ services: APIServices) {
         guard let platform = services.platform, let printer = PDFRoutes(services) else { return nil }
@@ -29,7 +34,7 @@ package struct StatementRoutes: RouteGroup {
         self.printer = printer
     }
 
-    package var routes: [Route] { ofDonors + ofOrganizers }
+    package var routes: [Route] { ofDonors + ofOrganizers + ofYearEnd }
 
     private var ofDonors: [Route] {
         [
@@ -66,21 +71,22 @@ package struct StatementRoutes: RouteGroup {
                 .contactStatement,
                 "Returns the statement of a contact or another donor, and issues it if necessary. For managers.",
                 for: .users(foreign: 403),
-                query: [Self.year, PDFRoutes.size],
+                query: [Self.year, Self.receipts, PDFRoutes.size],
                 reply: .paper,
-                problems: [PDFRoutes.tooManyGifts, PDFRoutes.noFonts]
+                problems: [PDFRoutes.tooManyGifts, PDFRoutes.noFonts, .upgradeNotFinished]
             ) { call in
-                // The page that serves this file has another name for the parameter.
-                let id = try call.id(
-                    call.context.parameters.get("id") != nil ? "id" : "organization",
-                    as: OrganizationID.self
-                )
+                let (id, donor): (OrganizationID, DonorID) = (try call.id("id"), try call.id("contact"))
                 let snapshot = try await platform.services.database.snapshot()
                 // As with the donor list, the admin role gives no access to an organization's contacts.
                 try await platform.services.require(.manager, in: id, Actor(user: call.user(), roles: []), snapshot)
                 let year = try await year(call, id, snapshot)
-                let statement = try await platform.receipts.statement(ofDonor: call.id("contact"), from: id, year: year)
-                return try await printer.print([statement], call)
+                guard try call.parameter(Self.receipts) == true else {
+                    return try await printer.print(
+                        [platform.receipts.statement(ofDonor: donor, from: id, year: year)],
+                        call
+                    )
+                }
+                return try await printer.print(platform.receipts.documents(ofDonor: donor, from: id, year: year), call)
             },
             Route(
                 .mailStatements,

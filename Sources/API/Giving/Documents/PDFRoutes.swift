@@ -129,7 +129,7 @@ package struct PDFRoutes: RouteGroup {
     package func print(_ document: Document, as name: String, _ context: APIContext) async throws -> PDFFile {
         let document = await platform.payments.ledger.isTestMode ? document.markedAsTest() : document
         do {
-            let printed = try await DocumentRenderer.shared.print(document)
+            let printed = try await (document.isLong ? DocumentRenderer.background : .shared).print(document)
             if !printed.missing.isEmpty {
                 let characters = printed.missing.prefix(20).map { "U+" + String($0.value, radix: 16, uppercase: true) }
                 context.logger.warning(
@@ -155,12 +155,8 @@ package struct PDFRoutes: RouteGroup {
 extension GiftStatement {
     init(_ facts: DocumentContents.Year, _ platform: Platform) async throws {
         let entries = facts.gifts.flatMap { gift in
-            zip(gift.shares, gift.returnedByShare).map { share, returned in
-                Entry(
-                    givenAt: facts.zone.date(at: gift.made).midnight,
-                    share: GiftReceipt.Share(share, gift.returned.currency),
-                    returned: Amount(Money(returned, gift.returned.currency))
-                )
+            zip(gift.shares, gift.lines).map { share, line in
+                line.entry(on: facts.zone.date(at: gift.made), GiftReceipt.Share(share, gift.returned.currency))
             }
         }
         let letterhead = try await platform.letterheads.printable(facts.letterhead, in: .init(facts.language))

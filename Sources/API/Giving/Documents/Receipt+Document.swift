@@ -13,7 +13,8 @@ extension [Receipt] {
                 receipt.issuer,
                 in: receipt.language(for: language)
             )
-            documents.append(receipt.document(in: language, size, on: letterhead))
+            let signature = try await platform.letterheads.signature(of: receipt)
+            documents.append(receipt.document(in: language, size, on: letterhead, signedWith: signature))
         }
         var file = documents[0]
         // A file has one footer, which must not name one issuer below the page of another.
@@ -31,16 +32,23 @@ extension Receipt {
 
     package var fileName: String { period.map { "gifts-\($0.year)" } ?? "receipt-\(printedNumber)" }
 
-    /// A tax receipt may be valid only in some languages.
+    /// A tax receipt may be valid only in some languages, and a statement has its donor's.
     func language(for wanted: Language) -> DocumentLanguage {
-        let allowed = taxForm?.languages ?? [wanted]
+        let allowed = printedForm?.languages ?? [language ?? wanted]
         return DocumentLanguage(allowed.contains(wanted) ? wanted : allowed[0])
     }
 
-    fileprivate func document(in wanted: Language, _ size: PaperSize, on letterhead: DocumentLetterhead) -> Document {
+    fileprivate func document(
+        in wanted: Language,
+        _ size: PaperSize,
+        on letterhead: DocumentLetterhead,
+        signedWith signature: DocumentLogo?
+    ) -> Document {
         let language = language(for: wanted)
         if let period { return statement(period, on: letterhead).document(in: language, size) }
-        return receipt(in: language, on: letterhead).document(in: language, size)
+        var receipt = receipt(in: language, on: letterhead)
+        receipt.terms.signature = signature
+        return receipt.document(in: language, size)
     }
 
     func receipt(in language: DocumentLanguage, on letterhead: DocumentLetterhead) -> GiftReceipt {
@@ -57,7 +65,11 @@ extension Receipt {
         )
         (receipt.dedication, receipt.timeZone, receipt.donorAddress) = (dedication, issuer.timeZone, recipient.address)
         (receipt.marks, receipt.terms) = (marks, terms(in: language))
-        receipt.benefit = first.benefit.map { ($0, first.isPlainSale ? nil : Amount(sum(\.valueReceived))) }
+        (receipt.isGift, receipt.isGiftAided) = (kind != .tickets, lines.contains(where: \.isGiftAided))
+        if first.benefit != nil || first.isPlainSale {
+            let hasValue = !first.isPlainSale || receipt.isGift
+            receipt.benefit = (first.benefit ?? "", hasValue ? Amount(sum(\.valueReceived)) : nil)
+        }
         receipt.charge = charge.map { Amount(Money($0, first.money.currency)) }
         let methods: [String: OfflinePaymentMethod] = ["cash": .cash, "cheque": .cheque, "transfer": .transfer]
         if kind == .offlineGift || kind == .tickets && paidAt == nil {
@@ -70,14 +82,17 @@ extension Receipt {
 
     private func terms(in language: DocumentLanguage) -> ReceiptTerms {
         var terms = ReceiptTerms()
-        guard let settings else { return terms }
-        terms.isDisclaimed = settings.country != nil && taxForm == nil
-        if let form = taxForm {
+        let (isRuledOut, hasBenefit) = (kind != .tickets && lines[0].isPlainSale, lines[0].benefit != nil)
+        terms.isDisclaimed = isRuledOut || settings?.country != nil && printedForm == nil
+        guard let settings, !isRuledOut else { return terms }
+        if let form = printedForm {
             let eligible = form.amountGuard + Amount(sum(\.eligible)).text(in: language) + form.amountGuard
             terms.title = form.title
-            terms.facts = form.labels.compactMap { field, label in settings.values[field].map { (label, $0) } }
-            terms.facts += form.constants + [(form.eligibleLabel, eligible)]
-            terms.notes = [kind == .tickets ? form.benefitNote : nil, form.note].compactMap(\.self)
+            terms.facts = form.labels.compactMap { field, label in
+                settings.text(of: field, in: language).map { (label, $0) }
+            }
+            terms.facts += (hasBenefit ? [] : form.constants) + [(form.eligibleLabel, eligible)]
+            terms.notes = [hasBenefit ? form.benefitNote : nil, form.note].compactMap(\.self)
         } else if settings.country?.form != nil {
             // The organization's text and signature were written for tax receipts.
             return terms
@@ -88,10 +103,7 @@ extension Receipt {
     }
 
     private func statement(_ period: StatementPeriod, on letterhead: DocumentLetterhead) -> GiftStatement {
-        let entries = lines.map { line in
-            let returned = Amount(Money(line.returned, line.money.currency))
-            return GiftStatement.Entry(givenAt: line.date.midnight, share: line.share(of: nil), returned: returned)
-        }
+        let entries = lines.map { $0.entry(on: $0.date, $0.share(of: nil)) }
         var statement = GiftStatement(
             letterhead: letterhead,
             donor: recipient.name,
@@ -124,7 +136,23 @@ extension Receipt {
     }
 }
 
+extension ReceiptSettings {
+    fileprivate func text(of field: Field, in language: DocumentLanguage) -> String? {
+        guard field == .exemptionDate else { return values[field] }
+        return exemptionDate.map { LocalTime(milliseconds: $0.midnight, zone: nil).date(in: language) }
+    }
+}
+
 extension ReceiptLine {
+    func entry(on day: CalendarDate, _ share: GiftReceipt.Share) -> GiftStatement.Entry {
+        func amount(_ minorUnits: Int64) -> Amount { Amount(Money(minorUnits, money.currency)) }
+        var entry = GiftStatement.Entry(givenAt: day.midnight, share: share, returned: amount(returned))
+        entry.benefit = benefit.map { .init($0, value: amount(valueReceived)) }
+        (entry.company, entry.isRuledOut, entry.isGiftAided) = (company, isPlainSale, isGiftAided)
+        entry.ineligible = company == nil ? net - eligible : net
+        return entry
+    }
+
     fileprivate func share(of organization: String?) -> GiftReceipt.Share {
         GiftReceipt.Share(cause: cause, organization: organization, transaction: "\(gift)", amount: Amount(money))
     }

@@ -247,12 +247,10 @@ package struct GiftRequest: Sendable {
             or: false,
             "True if a sponsor pays a matching pledge. The donation is not matched."
         )
-        request.options.taxDetails = body.alternative(
-            "taxReceipt",
-            .object(TaxDetails.read),
+        request.options.taxDetails = TaxDetails.read(
+            ofPayment: &body,
             "The donor's name and home address, for a tax receipt. The donation cannot be anonymous."
         )
-        GiftAidChoice.read(&body, into: &request.options.taxDetails, allocations, currency)
         request.coversFee = body.optional("coverFee", .rareFlag, or: false, "True to add the card fee to the shares.")
         body.check(
             !request.coversFee || source != .wallet,

@@ -63,7 +63,7 @@ struct DonorPages: PageGroup {
         let (found, payment) = try await CheckoutView.reading(call) {
             try await platform.donations.status(of: call.id("donation"), by: call.user())
         }
-        let (donation, made) = (found.record, found.record.made ?? found.version.instant)
+        let (donation, made) = (found.record, found.paidAt)
         if let page = try await ResultView(returned: donation, platform) { return page.page() }
         let ids = donation.legs.map(\.event)
         let events = try await platform.events.events(ids)
@@ -259,7 +259,7 @@ package struct GiftRow: Sendable {
                 address: "/me/gifts/\(donation.id)",
                 names: donation.legs.map { events[$0.event]?.record.details.name ?? "Event \($0.event)" }
                     .joined(separator: ", "),
-                at: Moment(donation.made ?? stored.version.instant, now: now),
+                at: Moment(stored.paidAt, now: now),
                 amount: MoneyText.exact(donation.total),
                 paidWith: (donation.payment == nil ? tr("wallet") : donation.gatewayMethod?.title ?? tr("card"))
                     + (donation.recurringGift == nil ? "" : ", " + tr("recurring")),

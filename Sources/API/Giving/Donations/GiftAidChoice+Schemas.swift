@@ -9,23 +9,11 @@ extension GiftAidChoice {
         [.id("eventId") { $0.event }, .choice("covers", Scope.allCases.map(\.name)) { $0.scope.name }]
     )
 
-    /// Reads a donation's `giftAid` into its tax details.
-    static func read(
-        _ body: inout Body,
-        into details: inout TaxDetails?,
-        _ shares: [Gift.Allocation],
-        _ currency: Currency
-    ) {
+    /// Reads a payment's `giftAid` into its tax details.
+    static func read(_ body: inout Body, into details: inout TaxDetails?) {
         let about = "A UK Gift Aid declaration, which the donor must have been shown. It needs `taxReceipt`."
         guard let choice = body.alternative("giftAid", .object(members), about) else { return }
         body.check(details != nil, at: "giftAid", code: "required", "needs the donor's details in taxReceipt")
-        body.check(currency == Self.currency, at: "giftAid", code: "currency-mismatch", "needs a donation in GBP")
-        body.check(
-            shares.contains { $0.event == choice.event },
-            at: "giftAid",
-            code: "unknown-event",
-            "must name an event of the donation"
-        )
         details?.giftAid = choice
     }
 

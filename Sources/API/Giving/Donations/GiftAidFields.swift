@@ -10,9 +10,9 @@ package struct GiftAidFields: Sendable {
     let single: String
     let enduring: String
     let liability = GiftAidWording.liability
-    package let isDeclared: Bool
+    let isDeclared: Bool
 
-    package init(charity: String, _ form: Form) {
+    init(charity: String, _ form: Form) {
         single = GiftAidWording.request(.gift, to: charity)
         enduring = GiftAidWording.request(.all, to: charity)
         isDeclared = form.text(Self.name) != nil
@@ -25,15 +25,15 @@ package struct GiftAidFields: Sendable {
     }
 
     /// Returns nil if the donor declares nothing.
-    package static func read(from form: inout Form, for event: Event) -> TaxDetails? {
-        guard event.currency == GiftAidChoice.currency,
+    static func read(from form: inout Form, for event: EventID, in currency: Currency) -> TaxDetails? {
+        guard currency == GiftAidChoice.currency,
             let scope = form.optional(name, "Gift Aid", .choice(GiftAidChoice.Scope.self))
         else { return nil }
         if form.isTicked("anonymous") {
             form.refuse("anonymous", tr("Hide my name"), tr("Gift Aid shows your name to the organizer."))
         }
         var details = readDonor(from: &form)
-        details.giftAid = GiftAidChoice(event: event.id, scope: scope)
+        details.giftAid = GiftAidChoice(event: event, scope: scope)
         return details
     }
 
@@ -43,8 +43,15 @@ package struct GiftAidFields: Sendable {
         let details = TaxDetails.readFields(of: &form)
         guard form.faults.count == earlier else { return details }
         for part in details.nonLatinParts { form.refuse(part, "Gift Aid", tr("Please use Latin letters.")) }
+        switch details.giftAidDoubt {
+        case .couple, .company:
+            form.refuse("firstName", tr("First name"), tr("Gift Aid is for one person. Please enter only their name."))
+        case .title: form.refuse("firstName", tr("First name"), tr("Please enter a first name, not only a title."))
+        case .address, nil: break
+        }
         if !details.isLocatable {
-            form.refuse("postalCode", tr("Postal code"), tr("Please enter a full UK postcode, or another country."))
+            let advice = tr("Please enter a full UK postcode, or the English name of another country.")
+            form.refuse("postalCode", tr("Postal code"), advice)
         }
         return details
     }

@@ -70,7 +70,7 @@ struct GiftForm: Sendable {
         options.showsName = form.isTicked("public")
         options.allowsContact = form.isTicked("contact")
         options.fulfillsPledge = form.isTicked("pledge")
-        options.taxDetails = GiftAidFields.read(from: &form, for: event) ?? TaxDetails.read(from: &form)
+        options.taxDetails = TaxFields.read(from: &form, for: event.id, in: event.currency)
         if form.isTicked("anonymous"), options.showsName || options.allowsContact {
             let detail = tr("If you hide your name, we cannot show it or write to you. Please untick one or the other.")
             form.refuse("anonymous", tr("Hide my name"), detail)

@@ -29,9 +29,7 @@ struct GiftFormView: Sendable {
     let totalAddress: String
     /// The button's text for the form as it is rendered. Only the script shows it, because it follows the fields.
     let label: String
-    let asksTaxDetails: Bool
-    let giftAid: GiftAidFields?
-    let isTaxSectionOpen: Bool
+    let tax: TaxFields?
     /// Whether an organizer owns the site, and so its account at the gateway, which names anonymous donors.
     let isOwnGateway: Bool
 
@@ -88,10 +86,7 @@ struct GiftFormView: Sendable {
         }
         if !hasCards { shown.put("wallet", for: "source") }
         fee = hasCards && cardFee.isOffered ? Self.feeHint(of: shown, for: event, fee: cardFee) : nil
-        giftAid = giftAidCharity.map { GiftAidFields(charity: $0, filled) }
-        isTaxSectionOpen = TaxDetails.isWanted(in: form) || giftAid?.isDeclared == true
-        let needsAddress = country.map { $0.needsDonorAddress && !$0.hasGiftAid } ?? false
-        asksTaxDetails = giftAid == nil && (isTaxSectionOpen || needsAddress)
+        tax = TaxFields(country: country, giftAidCharity: giftAidCharity, filled, platform)
         totalAddress = "/causes/\(event.id)/total"
         label = GiftForm.label(of: shown, for: event, fee: cardFee)
     }

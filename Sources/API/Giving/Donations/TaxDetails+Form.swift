@@ -3,13 +3,17 @@ internal import APIKit
 package import APIPlatform
 
 extension TaxDetails {
-    /// The fields of the partial `home-address-fields`.
-    static let fieldNames = ["firstName", "lastName", "street", "town", "postalCode", "region", "country"]
+    /// The fields of the partial `home-address-fields`, and the company.
+    static let fieldNames = [
+        "firstName", "lastName", "street", "town", "postalCode", "region", "country", companyField,
+    ]
+    /// On the page of held tickets, `company` is the one on their invoice.
+    static let companyField = "donorCompany"
 
     /// A donor asks for a tax receipt by filling in any field.
     package static func isWanted(in form: Form) -> Bool { fieldNames.contains { form.text($0) != nil } }
 
-    package static func read(from form: inout Form) -> TaxDetails? {
+    static func read(from form: inout Form) -> TaxDetails? {
         guard isWanted(in: form) else { return nil }
         if form.isTicked("anonymous") {
             let detail = tr(
@@ -17,7 +21,13 @@ extension TaxDetails {
             )
             form.refuse("anonymous", tr("Hide my name"), detail)
         }
-        return readFields(of: &form)
+        var details = readFields(of: &form)
+        details.company = form.optional(
+            companyField,
+            tr("Company, if it is the donor (optional)"),
+            .text(1...partLimit)
+        )
+        return details
     }
 
     static func readFields(of form: inout Form) -> TaxDetails {

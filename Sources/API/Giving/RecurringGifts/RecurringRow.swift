@@ -69,7 +69,7 @@ extension RecurringRow.Latest {
     fileprivate init(_ stored: Stored<Donation>, now: Instant) {
         let donation = stored.record
         address = "/me/gifts/\(donation.id)"
-        at = Moment(donation.made ?? stored.version.instant, now: now)
+        at = Moment(stored.paidAt, now: now)
         outcome =
             switch donation.status {
             case .processing: tr("pending")

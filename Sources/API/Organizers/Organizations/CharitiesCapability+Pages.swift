@@ -15,11 +15,12 @@ extension CharitiesCapability: PageProvider {
             rank: 50,
             covering: ["/organizations/{organization}/receipt-settings"]
         ),
-        MenuEntry("Annual statements", "/organizations/{organization}/statements", in: .donors, rank: 60),
+        MenuEntry("Year end", "/organizations/{organization}/statements", in: .donors, rank: 60),
         MenuEntry("Books", BooksVisit.path, in: .money, rank: 0),
         MenuEntry("Payouts", BooksVisit.path + "/payouts", in: .money, rank: 10),
         MenuEntry("Deposits", BooksVisit.path + "/deposits", in: .money, rank: 20),
         MenuEntry("Ticket invoices", "/organizations/{organization}/ticket-invoices", in: .money, rank: 30),
+        MenuEntry("First day", BooksVisit.path + "/first-day", in: .money, rank: 45),
         MenuEntry("Account codes", BooksVisit.path + "/codes", in: .money, rank: 50),
         MenuEntry("Claims", GiftAidVisit.path, in: .giftAid, rank: 0, isInUse: { try await $0.offersGiftAid() }),
         MenuEntry(

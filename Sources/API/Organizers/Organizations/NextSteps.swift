@@ -39,6 +39,11 @@ struct NextSteps: Sendable {
             add("Add a privacy notice", reason, at: "/profile#privacyNotice", if: !profile.hasPrivacyNotice)
             add("Add a refund policy", reason, at: "/profile#refundPolicy", if: !profile.hasRefundPolicy)
         }
+        if let warning = receipts?.warning(for: identity, at: platform.services.now) {
+            let isUnsigned = receipts?.lacksSignature == true
+            add("Upload a signature", warning, at: "/receipt-settings#signature", if: isUnsigned)
+            add("Enter your new exemption notice", warning, at: "/receipt-settings#exemptionNotice", if: !isUnsigned)
+        }
         let isRequiredMissing = !steps.isEmpty
 
         add(

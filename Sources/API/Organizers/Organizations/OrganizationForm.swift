@@ -41,6 +41,7 @@ struct OrganizationForm: Sendable {
         if form.text("color") != defaultColor { draft.color = form.optional("color", "Colour", FormRule<BrandColor>()) }
         draft.country = form.text("country")
         draft.currency = form.optional("currency", "Currency", .currency)
+        draft.language = form.optional("language", "Donors’ language", .choice(Language.self))
         let (month, day) = (Int(form.text("taxYearMonth") ?? "1"), Int(form.text("taxYearDay") ?? "1"))
         if let month, let day, let start = TaxYearStart(month: month, day: day) {
             draft.taxYearStart = start
@@ -70,7 +71,7 @@ struct OrganizationForm: Sendable {
             ("privacyNotice", details.texts.privacyNotice), ("terms", details.texts.terms),
             ("bankAccount", account?.account), ("refundPolicy", details.texts.refundPolicy),
             ("color", profile.color?.description ?? defaultColor), ("country", profile.country),
-            ("currency", profile.currency?.code),
+            ("currency", profile.currency?.code), ("language", profile.language),
         ]
         for (name, value) in values { form.suggest(value, for: name) }
     }

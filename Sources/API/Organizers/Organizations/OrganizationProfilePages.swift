@@ -114,16 +114,3 @@ struct OrganizationProfilePages: OrganizerPageGroup {
         }
     }
 }
-
-extension PageCall {
-    func convertedLogo() async throws -> [UInt8]? {
-        guard let upload = uploads.first(where: { !$0.content.isEmpty }) else { return nil }
-        do {
-            return try await PictureConverter.shared.logo(bytes: upload.content).content
-        } catch let refusal as PictureRefusal {
-            var form = form
-            form.refuse("logo", "Logo", refusal.sentence)
-            throw FormRejection(form: form)
-        }
-    }
-}

@@ -1,7 +1,7 @@
 package import APIKit
 package import APIPlatform
 internal import HTTPTypes
-package import Hummingbird
+internal import Hummingbird
 internal import NIOCore
 
 /// An organization's profile, logo and bank account.
@@ -135,6 +135,7 @@ struct OrganizationProfileRoutes: RouteGroup {
             .text("color", .orNull) { $0.identity.profile.color?.description },
             .text("country", .orNull) { $0.identity.profile.country },
             .text("currency", .orNull) { $0.identity.profile.currency?.code },
+            .text("language", .orNull) { $0.identity.profile.language },
             .flag("hasLogo") { $0.identity.profile.logo != nil },
         ]
     )
@@ -157,6 +158,7 @@ struct OrganizationProfileRoutes: RouteGroup {
         draft.color = body.optional("color", FormRule<BrandColor>(), "The colour of its pages, mails and documents.")
         draft.country = body.optional("country", .bytes(2...2, example: "GB"), "An ISO 3166 code.")
         draft.currency = body.optional("currency", .currency, "Proposed for its new events.")
+        draft.language = body.optional("language", .choice(Language.self), "For donors who have none of their own.")
         return draft
     }
 
@@ -205,15 +207,5 @@ extension OrganizationProfiles {
     package func setLogo(upload: ArraySlice<UInt8>, of id: OrganizationID, _ actor: Actor) async throws {
         try await requireOwner(of: id, actor)
         try await setLogo(PictureConverter.shared.logo(bytes: upload).content, of: id, actor)
-    }
-}
-
-extension Response {
-    package init(logo png: [UInt8], cacheControl: String, _ budget: MemoryBudget) throws {
-        self.init(
-            status: .ok,
-            headers: [.contentType: "image/png", .cacheControl: cacheControl, .xContentTypeOptions: "nosniff"],
-            body: try ResponseBody.counted(ByteBuffer(bytes: png), against: budget)
-        )
     }
 }

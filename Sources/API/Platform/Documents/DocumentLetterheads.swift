@@ -2,7 +2,7 @@ package import KVStore
 package import PDF
 internal import Synchronization
 
-/// Prepares letterheads for printing. A recently used logo is neither read nor decoded again.
+/// Prepares letterheads for printing. A recently used logo or signature is neither read nor decoded again.
 package final class DocumentLetterheads: Sendable {
     /// Each takes up to 256 KiB.
     private static let logoLimit = 32
@@ -11,7 +11,12 @@ package final class DocumentLetterheads: Sendable {
     private let unnamed: String
     private let site: String
     /// The least recently used comes first. A version never changes, so no entry becomes stale.
-    private let logos = Mutex<[(version: LogoVersion, logo: DocumentLogo)]>([])
+    private let logos = Mutex<[(version: Version, logo: DocumentLogo)]>([])
+
+    private enum Version: Hashable {
+        case logo(LogoVersion)
+        case signature(UInt64, OrganizationID)
+    }
 
     /// - Parameter unnamed: The name on a letterhead that has none.
     package init(_ database: Database, unnamed: String, site: String) {
@@ -40,11 +45,20 @@ package final class DocumentLetterheads: Sendable {
     }
 
     private func logo(_ version: LogoVersion) async throws -> DocumentLogo? {
-        if let known = use(version, orAdd: nil) { return known }
-        return try await database.snapshot().logo(version).flatMap { use(version, orAdd: DocumentLogo(png: $0)) }
+        if let known = use(.logo(version), orAdd: nil) { return known }
+        return try await database.snapshot().logo(version).flatMap { use(.logo(version), orAdd: DocumentLogo(png: $0)) }
     }
 
-    private func use(_ version: LogoVersion, orAdd new: DocumentLogo?) -> DocumentLogo? {
+    /// Returns the signature that a receipt was issued with.
+    package func signature(of receipt: Receipt) async throws -> DocumentLogo? {
+        guard let number = receipt.settings?.signature else { return nil }
+        let version = Version.signature(number, receipt.organization)
+        if let known = use(version, orAdd: nil) { return known }
+        return try await database.snapshot().signature(number, of: receipt.organization)
+            .flatMap { use(version, orAdd: DocumentLogo(png: $0)) }
+    }
+
+    private func use(_ version: Version, orAdd new: DocumentLogo?) -> DocumentLogo? {
         logos.withLock { logos in
             let known = logos.firstIndex { $0.version == version }.map { logos.remove(at: $0).logo }
             guard let logo = known ?? new else { return nil }

@@ -3,15 +3,17 @@ internal import DomainQueries
 
 /// One row for each line, with a debit account, a credit account and a positive amount. A balance has one account.
 struct BookCSV: BookEncoder {
-    private static let header = [
+    private static let columns = [
         "Booked on", "Date", "Kind", "Debit", "Debit code", "Credit", "Credit code", "Amount", "Currency", "Cause",
         "Donor", "Method", "Reference", "Gateway ID", "ID", "Event ID",
     ]
 
     let summary: BookSummary
 
+    private var header: [String] { Self.columns + (summary.period.separatesRefunds ? ["Refund of"] : []) }
+
     var opening: [UInt8] {
-        SpreadsheetRow.byteOrderMark + SpreadsheetRow.bytes(Self.header)
+        SpreadsheetRow.byteOrderMark + SpreadsheetRow.bytes(header)
             + balances("opening balance", on: summary.period.days.lowerBound, \.opening)
     }
 
@@ -23,6 +25,9 @@ struct BookCSV: BookEncoder {
         cells += [summary.period.cause(of: line), donor, line.method, line.reference, line.gatewayID]
         // A spreadsheet would round a bare number of 19 digits.
         cells += [line.subject, line.event?.rawValue].map { id in id.map { "#\($0)" } }
+        if summary.period.separatesRefunds {
+            cells.append(line.kind != .refund ? nil : line.isSale ? "tickets" : "gift")
+        }
         return SpreadsheetRow.bytes(cells)
     }
 
@@ -31,7 +36,7 @@ struct BookCSV: BookEncoder {
             let money = Money(amount(balance), balance.currency)
             var cells: [String?] = [day.description, day.description, kind]
             cells += posting(money.amount < 0 ? [nil, balance.account] : [balance.account, nil], money, on: day)
-            return SpreadsheetRow.bytes(cells + Array(repeating: nil, count: Self.header.count - cells.count))
+            return SpreadsheetRow.bytes(cells + Array(repeating: nil, count: header.count - cells.count))
         }
     }
 

@@ -34,7 +34,8 @@ struct BookJournal: BookEncoder {
             account,
             amount in
             let code = summary.period.code(of: account, on: line.bookedOn).map { "  ; account-code:\($0)" } ?? ""
-            return "\(account.path)  \(Self.amount(amount, line.money.currency))\(code)"
+            let part = account == .refunds && line.isSale && summary.period.separatesRefunds ? ":tickets" : ""
+            return "\(account.path)\(part)  \(Self.amount(amount, line.money.currency))\(code)"
         }
         return Self.entry("\(date) * \(line.kind.name)  ; \(tags.joined(separator: ", "))", postings)
     }
@@ -56,9 +57,10 @@ struct BookJournal: BookEncoder {
 extension BookAccount {
     fileprivate var path: String {
         switch self {
-        case .online, .undeposited, .bank, .elsewhere: "assets:" + name
-        case .gifts, .tickets, .refunds, .chargebacks, .adjustments: "income:" + name
+        case .online, .undeposited, .bank, .elsewhere, .receivable: "assets:" + name
+        case .gifts, .tickets, .refunds, .chargebacks, .adjustments, .giftAid: "income:" + name
         case .fees: "expenses:" + name
+        case .opening: "equity:" + name
         }
     }
 }

@@ -29,7 +29,7 @@ package struct DonorExport: Sendable {
             "Date", "Cause", "Name", "Email", "Postal address", "Amount", "Refunded", "Charged back", "Net", "Currency",
             "Method", "Status", "Anonymous", "Recurring", "Agreed to be contacted", "Message", "Tribute", "Reference",
             "Gift ID", "Donor ID", "Event ID", "Covered fee", "Gateway fee", "Returns", "Receipt number", "Gateway ID",
-            "Donation ID", "Payment ID",
+            "Donation ID", "Payment ID", "Gift Aid", "Value received", "No tax receipt",
         ]
         read = { try await gifts($0).map(Self.row) }
     }
@@ -59,6 +59,7 @@ package struct DonorExport: Sendable {
         cells.append(gift.returns.map { "\($0.date) \($0.kind.rawValue) \(text($0.amount))" }.joined(separator: "; "))
         cells += [gift.receiptNumber.map { UInt64($0).map(id) ?? $0 }, gift.gatewayID]
         cells += [gift.donation.map { id($0.rawValue) }, gift.payment.map { id($0.rawValue) }]
+        cells += [word(gift.hasGiftAid), text(gift.terms.valueReceived), word(!gift.terms.isDeductible)]
         return cells
     }
 

@@ -15,6 +15,8 @@ struct AddedGiftView: Sendable {
     private(set) var charge: String?
     /// Whether the gift is a second payment, as it is until an upgrade is finalized.
     private(set) var isSeparate = false
+    private(set) var tax: TaxFields?
+    let isWithTickets = true
 
     /// Creates the field for held places, and fills in the gift that was chosen earlier.
     init?(offeredWith held: Reservation, _ event: Event, form: inout Form, _ platform: Platform) {
@@ -24,6 +26,20 @@ struct AddedGiftView: Sendable {
         isSeparate = !Self.isOnePayment(platform)
         sign = MoneyText.sign(held.currency)
         form.suggest(held.addedGift.map { MoneyText.plain(Money($0, held.currency)) }, for: "gift")
+    }
+
+    /// Adds the fields for the gift's tax receipt. Those that the buyer has cleared stay empty.
+    mutating func askTaxDetails(
+        of held: Reservation,
+        _ event: Event,
+        form: inout Form,
+        _ platform: Platform
+    ) async throws {
+        guard platform.services.database.level >= .taxFacts else { return }
+        if form.text(PurchaseTotal.field) == nil, let details = held.taxDetailsOfGift {
+            TaxFields.suggest(details, in: &form)
+        }
+        tax = try await TaxFields.offered(for: event, form, platform)
     }
 
     /// Creates the note for paid places.
@@ -52,7 +68,9 @@ struct AddedGiftView: Sendable {
         let amount = typed(in: call.form, held.currency)
         let total = held.total(withGift: amount)
         let review = tr("The total is \(MoneyText.short(total)). Please check it and press the button again")
-        if let open = shown.payment, open.awaitsCheckout, amount != held.addedGift {
+        let details =
+            try amount == nil ? nil : call.read { TaxFields.read(from: &$0, for: held.event, in: held.currency) }
+        if let open = shown.payment, open.awaitsCheckout, amount != held.addedGift || details != held.taxDetailsOfGift {
             // The buyer went back and changed the gift. The open card page would charge the earlier one.
             try await call.repeating { _ = try await platform.payments.cancel(open.id, by: user) }
             throw FormRejection(form: call.form.renewed().withNotice(review), status: 200)
@@ -63,7 +81,13 @@ struct AddedGiftView: Sendable {
         guard seen == total.amount else { throw FormRejection(form: call.form.withNotice(review), status: 200) }
         guard amount != nil || held.addedGift != nil else { return }
         try await call.repeating {
-            try await platform.addedGifts.set(amount, inSamePayment: isOnePayment(platform), for: id, by: user)
+            try await platform.addedGifts.set(
+                amount,
+                inSamePayment: isOnePayment(platform),
+                taxDetails: details,
+                for: id,
+                by: user
+            )
         }
     }
 

@@ -46,6 +46,7 @@ struct EventPages: PageGroup {
             isOrganizer: try await platform.causes.viewer(of: id, user) == .organizer,
             now: now
         )
+        try await addDeductibleParts(to: &view, places, event)
         view.presentation = EventPresentation(event, site: platform.site, scene: view.picture)
         view.admitsGuests = !call.isSignedIn && (view.hasPrices ? platform.acceptsCards : platform.guests.hasMail)
         try await PageScope.host([event], platform)
@@ -54,6 +55,18 @@ struct EventPages: PageGroup {
         let about = [view.when, event.details.location].compactMap(\.self).joined(separator: ", ")
         return .page("event", view, title: event.details.name, about: about.isEmpty ? event.details.name : about)
             .previewing(event, at: view.path, site: platform.site)
+    }
+
+    private func addDeductibleParts(to view: inout EventView, _ places: Availability, _ event: Event) async throws {
+        let types = places.types.map(\.type.details)
+        guard types.contains(where: { $0.valueReceived != nil }),
+            try await platform.services.database.snapshot().identityAndCountry(of: event.namedOrganization).country?
+                .form?.benefitNote != nil
+        else { return }
+        for (index, type) in types.enumerated() {
+            guard let value = type.valueReceived, type.price > 0 else { continue }
+            view.types[index].deductible = MoneyText.short(Money(max(0, type.price - value), event.currency))
+        }
     }
 
     /// Returns the user's pending reservations and waitlist entries for the event, so that a returning visitor does not

@@ -15,7 +15,7 @@ struct EventView: Sendable {
     let isCancelled: Bool
     /// The number of places left across all ticket types; nil if unlimited.
     let left: String?
-    let types: [PlaceView]
+    var types: [PlaceView]
     /// The reason no tickets can be selected; nil if some can.
     let closed: String?
     let hasPrices: Bool
@@ -126,6 +126,8 @@ struct PlaceView: Sendable {
     let error: String?
     /// The URL of the waitlist; nil unless the type is on sale and sold out.
     let waitlist: String?
+    /// The part of the price that a buyer can deduct, if the organization's receipts state one.
+    var deductible: String?
 
     struct Option: Sendable {
         let count: Int64

@@ -27,7 +27,8 @@ struct PastedGuests {
         let content = text.convert(bytes, isLast: true)
         let head = content.prefix { $0 != 10 }
         let isSemicolon = head.count { $0 == UInt8(ascii: ";") } > head.count { $0 == UInt8(ascii: ",") }
-        var reader = CSVRows(delimiter: content.contains(9) ? 9 : UInt8(ascii: isSemicolon ? ";" : ","))
+        let delimiter = content.contains(9) ? 9 : UInt8(ascii: isSemicolon ? ";" : ",")
+        var reader = CSVRows(delimiter: delimiter, encoding: LegacyEncoding(detectingIn: content))
         reader.append(content, isLast: true)
         var header: [String]?
         while let row = reader.next() {

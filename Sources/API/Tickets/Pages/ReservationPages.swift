@@ -120,6 +120,7 @@ struct ReservationPages: PageGroup {
         form.suggest(view.missing == nil && !view.isGuest ? "wallet" : "card", for: "source")
         view.addedGift = AddedGiftView(offeredWith: reservation, event, form: &form, platform)
         if view.addedGift != nil {
+            try await view.addedGift?.askTaxDetails(of: reservation, event, form: &form, platform)
             view.total = PurchaseTotal(reservation, gift: AddedGiftView.typed(in: form, reservation.currency))
         }
         return .page(

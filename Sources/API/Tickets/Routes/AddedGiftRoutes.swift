@@ -1,3 +1,4 @@
+internal import APIGiving
 internal import APIKit
 package import APIPlatform
 internal import HTTPTypes
@@ -31,11 +32,12 @@ struct AddedGiftRoutes: RouteGroup {
                 guests: .object(.reservation),
                 body: Self.gift,
                 reply: .nothing,
-                problems: problems + [.eventClosed]
+                problems: problems + [.eventClosed, .upgradeNotFinished]
             ) { call in
                 try await gifts.set(
                     call.body.amount,
                     inSamePayment: call.body.inSamePayment,
+                    taxDetails: call.body.taxDetails,
                     for: call.id("reservation"),
                     by: call.user()
                 )
@@ -53,10 +55,18 @@ struct AddedGiftRoutes: RouteGroup {
         ]
     }
 
-    @Sendable private static func gift(_ body: inout Body) -> (amount: Int64, inSamePayment: Bool) {
-        let amount = body.required("amount", .amount, "The gift, in the event's currency.")
-        return (
-            amount, body.optional("samePayment", .flag, "Whether it is charged together with the places.") ?? false
+    private struct Request: Sendable {
+        let amount: Int64
+        let inSamePayment: Bool
+        let taxDetails: TaxDetails?
+    }
+
+    @Sendable private static func gift(_ body: inout Body) -> Request {
+        Request(
+            amount: body.required("amount", .amount, "The gift, in the event's currency."),
+            inSamePayment: body.optional("samePayment", .flag, "Whether it is charged together with the places.")
+                ?? false,
+            taxDetails: TaxDetails.read(ofPayment: &body, "The donor's name and home address, for a tax receipt.")
         )
     }
 }

@@ -26,6 +26,8 @@ package struct OrganizationProfile: Record, Hashable {
     package var country: String?
     /// The currency that is proposed for new events.
     package var currency: Currency?
+    /// The code of the language for donors who have none of their own.
+    package var language: String?
     /// The slugs that it has given up, oldest first. They still lead to it.
     package var formerSlugs: [String] = []
     package var unknownFields = UnknownFields()
@@ -49,6 +51,7 @@ package struct OrganizationProfile: Record, Hashable {
         country = try reader.text(ifPresent: 13)
         currency = try reader.text(ifPresent: 14).flatMap { Currency($0) }
         hasRefundPolicy = try reader.flag(ifPresent: 15) ?? false
+        language = try reader.text(ifPresent: 16)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -67,6 +70,7 @@ package struct OrganizationProfile: Record, Hashable {
         writer.text(13, country)
         writer.text(14, currency?.code)
         writer.flag(15, hasRefundPolicy ? true : nil)
+        writer.text(16, language)
     }
 
     package static func key(_ organization: OrganizationID, part: UInt8 = 1) -> DomainKey {

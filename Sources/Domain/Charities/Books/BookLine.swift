@@ -2,7 +2,7 @@ package import DomainCore
 
 /// An account in an organization's own books. The raw values are persisted.
 package enum BookAccount: UInt64, Hashable, Sendable, CaseIterable {
-    /// What the platform holds for the organization's events.
+    /// What the platform holds for the organization's events or, for the site's charity, what the gateway holds.
     case online = 1
     /// Cheques and cash that are in no deposit.
     case undeposited = 2
@@ -16,11 +16,16 @@ package enum BookAccount: UInt64, Hashable, Sendable, CaseIterable {
     case fees = 9
     /// Debts that the platform has written off.
     case adjustments = 10
+    case giftAid = 11
+    /// Gift Aid that is claimed and not yet paid.
+    case receivable = 12
+    /// The other side of cheques and cash that became history after their month was closed.
+    case opening = 13
 
     package var name: String { "\(self)" }
 
     /// Whether its balance is carried from one period to the next. Gala sees only a part of the other assets.
-    package var isCarried: Bool { self == .online || self == .undeposited }
+    package var isCarried: Bool { self == .online || self == .undeposited || self == .receivable }
 }
 
 /// One movement of an organization's money. It names no person, so that no correction or erasure changes it.
@@ -36,6 +41,9 @@ package struct BookLine: Record, Hashable {
         case deposit = 7
         case repayment = 8
         case adjustment = 9
+        case giftAid = 10
+        case giftAidPayment = 11
+        case history = 12
 
         package var name: String { "\(self)" }
 
@@ -47,8 +55,10 @@ package struct BookLine: Record, Hashable {
             case .refund: .refunds
             case .chargeback: .chargebacks
             case .fee: .fees
-            case .payout, .deposit, .repayment: .bank
+            case .payout, .deposit, .repayment, .giftAidPayment: .bank
             case .adjustment: .adjustments
+            case .giftAid: .giftAid
+            case .history: .opening
             }
         }
     }
@@ -68,8 +78,11 @@ package struct BookLine: Record, Hashable {
     /// A cheque's number, or the bank's reference.
     package internal(set) var reference: String?
     package internal(set) var gatewayID: String?
+    /// Whether it concerns tickets. Not stored: it follows from the ledger account or from the ``Booking``.
+    package internal(set) var isSale = false
     package var unknownFields = UnknownFields()
 
+    package var isTicketRefund: Bool { kind == .refund && isSale }
     package var debit: BookAccount { money.amount < 0 ? kind.account : asset }
     package var credit: BookAccount { money.amount < 0 ? asset : kind.account }
 
@@ -85,6 +98,7 @@ package struct BookLine: Record, Hashable {
     func deducting(_ amount: Int64, as kind: Kind, from asset: BookAccount, on date: CalendarDate) -> BookLine {
         var line = BookLine(kind, Money(-amount, money.currency), in: asset, on: date)
         (line.event, line.subject, line.method, line.reference) = (event, subject, method, reference)
+        line.isSale = isSale
         return line
     }
 

@@ -71,6 +71,8 @@ package struct BookPeriod: Sendable {
 
     package var isClosed: Bool { calendar.closing(of: days.upperBound) != nil }
 
+    package var separatesRefunds: Bool { calendar.closing(of: days.upperBound)?.separatesRefunds ?? true }
+
     package func code(of account: BookAccount, on day: CalendarDate) -> String? {
         (calendar.closing(of: day)?.codes ?? calendar.codes).texts[account.rawValue]
     }

@@ -1,3 +1,4 @@
+internal import DomainCalendar
 internal import DomainCore
 internal import DomainDonors
 internal import DomainTickets
@@ -11,9 +12,12 @@ struct BookRule: VerificationRule {
             let booking: Booking = try item.record()
             // The rules for deposits and sales check their bookings.
             if [.deposit, .tickets].contains(booking.lines.first?.kind) { return [] }
+            // The gateway's movements have no record in the organization's bucket.
+            if booking.lines.first?.asset == .online { return [] }
+            if booking.lines.contains(where: { $0.kind == .giftAid }) { return [claim(of: booking)] }
             return [
                 gift(OfflineGiftID(booking.subject), of: booking.organization, "its booking") {
-                    Self.sum($0) == Self.sum(booking.lines)
+                    Self.sum($0) == Self.sum(booking.lines.filter { !booking.isHistory($0) })
                 }
             ]
         case OfflineSale.table.declarations[0].table:
@@ -49,6 +53,13 @@ struct BookRule: VerificationRule {
             let key = BookKeys.closedMonths(of: id).appendingNewestFirst(UInt64(clamping: try item.counter()))
             return [Expectation("books", key, "the last closed month of \(id)") { (_: ClosedMonth) in true }]
         default: return []
+        }
+    }
+
+    private func claim(of booking: Booking) -> Expectation {
+        let key = GiftAidKeys.schedule(GiftAidClaimID(booking.subject), of: booking.organization)
+        return Expectation("books", key, "the booked Gift Aid claim \(booking.subject)") { (found: GiftAidSchedule) in
+            Self.sum(found.claim.bookLines(in: .utc)) == Self.sum(booking.lines)
         }
     }
 

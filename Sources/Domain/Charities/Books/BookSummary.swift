@@ -12,6 +12,8 @@ package struct BookSummary: Sendable {
         package var credits: Int64 = 0
         /// The change by each kind of line.
         package var movements: [BookLine.Kind: Int64] = [:]
+        /// The part of the closing balance of ``BookAccount/refunds`` that is for tickets.
+        package var ticketRefunds: Int64 = 0
 
         package var closing: Int64 { opening + debits - credits }
     }
@@ -52,6 +54,7 @@ package struct BookSummary: Sendable {
             change(account, key.currency, by: amount) { account, amount in
                 if amount > 0 { account.debits += amount } else { account.credits -= amount }
                 account.movements[key.kind, default: 0] += amount
+                if key.isTicketRefund, account.account == .refunds { account.ticketRefunds += amount }
             }
         }
     }

@@ -9,9 +9,12 @@ struct BookTotals: Record, Hashable {
         let isNegative: Bool
         let currency: Currency
         let event: EventID?
+        var isTicketRefund = false
 
         /// The category in ``DailySums``, which is stored.
-        var category: UInt16 { UInt16(kind.rawValue << 5 | asset.rawValue << 1 | (isNegative ? 1 : 0)) }
+        var category: UInt16 {
+            UInt16((isTicketRefund ? 1 << 10 : 0) | kind.rawValue << 5 | asset.rawValue << 1 | (isNegative ? 1 : 0))
+        }
     }
 
     struct Sum: Hashable, Sendable {
@@ -85,12 +88,14 @@ struct BookTotals: Record, Hashable {
 extension BookTotals.Key {
     init(_ line: BookLine) {
         (kind, asset, isNegative) = (line.kind, line.asset, line.money.amount < 0)
-        (currency, event) = (line.money.currency, line.event)
+        (currency, event, isTicketRefund) = (line.money.currency, line.event, line.isTicketRefund)
     }
 
     init(category: UInt64, _ currency: Currency, event: EventID?) throws(RecordError) {
-        guard let kind = BookLine.Kind(rawValue: category >> 5), let asset = BookAccount(rawValue: category >> 1 & 15)
+        guard category < 1 << 11, let kind = BookLine.Kind(rawValue: category >> 5 & 31),
+            let asset = BookAccount(rawValue: category >> 1 & 15)
         else { throw RecordError("a sum has the unknown category \(category)") }
         self.init(kind: kind, asset: asset, isNegative: category & 1 == 1, currency: currency, event: event)
+        isTicketRefund = category >> 10 == 1
     }
 }

@@ -2,7 +2,8 @@ internal import DomainCalendar
 internal import DomainCore
 internal import KVStore
 
-/// The lines of a deposit, of an offline sale, or of an offline gift whose record no longer determines them.
+/// The lines of a deposit, an offline sale, a Gift Aid claim, a movement of the gateway's account, or an offline gift
+/// whose record no longer determines them.
 ///
 /// Most offline gifts have none: their one line is derived from the record. A gift gets one if it is refunded, or if it
 /// is entered, changed or removed after its month was closed. It then takes the record's place in the books.
@@ -13,6 +14,8 @@ struct Booking: Record, Hashable {
     var lines: [BookLine]
     /// Whether the stored sums include it. See ``OfflineLines``.
     var isSummed = false
+    /// See ``OfflineGift/historyBefore``.
+    var historyBefore: CalendarDate?
     var unknownFields = UnknownFields()
 
     init(_ subject: some Identifier, of organization: OrganizationID, _ lines: [BookLine]) {
@@ -26,11 +29,11 @@ struct Booking: Record, Hashable {
         let firstOpen = lastClosed?.adding(days: 1) ?? CalendarDate(daysSince1970: 0)
         let closed = lines.filter { $0.bookedOn < firstOpen }
         var open: [BookLine] = []
-        for var line in wanted + closed.map({ $0.reversed(on: $0.date) }) {
+        for var line in wanted + closed.compactMap(counterpart) {
             line.bookedOn = max(line.date, firstOpen)
             let same = open.firstIndex {
-                ($0.kind, $0.asset, $0.date, $0.event, $0.subject) == (
-                    line.kind, line.asset, line.date, line.event, line.subject
+                ($0.kind, $0.asset, $0.date, $0.event, $0.subject, $0.money.currency) == (
+                    line.kind, line.asset, line.date, line.event, line.subject, line.money.currency
                 )
             }
             if let same { open[same].add(line) } else { open.append(line) }
@@ -38,11 +41,22 @@ struct Booking: Record, Hashable {
         lines = closed + open.filter { $0.money.amount != 0 }.sorted { $0.bookedOn < $1.bookedOn }
     }
 
+    func isHistory(_ line: BookLine) -> Bool { historyBefore.map { line.date < $0 } ?? false }
+
+    /// History is no income of an open month, and no loss either. It only leaves the balance that is carried forward.
+    private func counterpart(ofClosed line: BookLine) -> BookLine? {
+        guard isHistory(line) else { return line.reversed(on: line.date) }
+        return line.asset.isCarried
+            ? line.deducting(line.money.amount, as: .history, from: line.asset, on: line.date) : nil
+    }
+
     init(from reader: inout RecordReader) throws(RecordError) {
         organization = try reader.id(1)
         subject = try reader.number(2)
         lines = try reader.records(3)
         isSummed = try reader.flag(ifPresent: 4) ?? false
+        historyBefore = try reader.text(ifPresent: 5).flatMap { CalendarDate($0) }
+        if lines.contains(where: { $0.kind == .tickets }) { for index in lines.indices { lines[index].isSale = true } }
     }
 
     func write(to writer: inout RecordWriter) {
@@ -50,5 +64,6 @@ struct Booking: Record, Hashable {
         writer.number(2, subject)
         writer.records(3, lines)
         writer.flag(4, isSummed ? true : nil)
+        writer.text(5, historyBefore?.description)
     }
 }

@@ -5,11 +5,11 @@ internal import DomainDonors
 internal import DomainTickets
 internal import KVStore
 
-/// Books offline gifts, offline sales and deposits in the transaction that changes them, so that no closed month changes.
+/// Books everything outside the ledger in the transaction that changes it, so that no closed month changes.
 final class Bookkeeper {
     private let organization: OrganizationID
     private let txn: Transaction
-    private let lastClosed: CalendarDate?
+    let lastClosed: CalendarDate?
     /// The change of the bookings' sums, which is written once for all of them.
     private var sums = DailySums()
 
@@ -42,10 +42,15 @@ final class Bookkeeper {
     /// A sale always has a booking.
     func book(_ sale: OfflineSale) async throws {
         var lines = sale.bookLines
-        if sale.isVoid, let day = try await returnFromDeposit(OfflineGiftID(sale.id.rawValue)) {
+        if sale.isVoid, let day = try await setReturned(true, OfflineGiftID(sale.id.rawValue)) {
             lines = [sale.receiptLine, sale.receiptLine.reversed(on: day)]
         }
-        try await correct(sale.id, to: lines)
+        try await book(lines, as: sale.id)
+    }
+
+    /// Replaces the lines of a subject that is no gift.
+    func book(_ lines: [BookLine], as id: some Identifier) async throws {
+        try await correct(id, to: lines)
         try await writeSums()
     }
 
@@ -53,19 +58,28 @@ final class Bookkeeper {
         guard let gift = new ?? old else { return }
         let before = old?.bookLines ?? []
         var after = new?.bookLines ?? []
-        if after.isEmpty, gift.asset == .undeposited, let day = try await returnFromDeposit(gift.id) {
+        if after.isEmpty, gift.asset == .undeposited, let day = try await setReturned(true, gift.id) {
             after = before + before.map { $0.reversed(on: max(day, $0.date)) }
+        } else if old?.isVoid == true, gift.isDepositable {
+            _ = try await setReturned(false, gift.id)
         }
         let isClosed = lastClosed.map { gift.date <= $0 } ?? false
         // A gift whose refunds were taken back has a booking too, so only a new gift is known to have none.
-        if !isClosed, after.count <= 1, try await old == nil ? true : stored(gift.id) == nil { return }
-        try await correct(gift.id, to: after, derived: (before, new?.bookLines ?? []))
+        let isPlain = after.count <= 1 && after.first?.kind != .refund
+        if !isClosed, isPlain, try await old == nil ? true : stored(gift.id) == nil { return }
+        try await correct(
+            gift.id,
+            to: after,
+            derived: (before, new?.bookLines ?? []),
+            historyBefore: gift.historyBefore
+        )
     }
 
-    /// A deposited gift that is voided has been at the bank, like a cheque that bounces.
+    /// A deposited gift that is voided has been at the bank, like a cheque that bounces. Undoing an import can take
+    /// that back.
     ///
     /// - Returns: The day on which it leaves the bank again, or nil if it is in no deposit.
-    private func returnFromDeposit(_ gift: OfflineGiftID) async throws -> CalendarDate? {
+    private func setReturned(_ isReturned: Bool, _ gift: OfflineGiftID) async throws -> CalendarDate? {
         guard
             let entry = try await txn.record(
                 DepositReference.self,
@@ -76,12 +90,13 @@ final class Bookkeeper {
             let index = old.items.firstIndex(where: { $0.gift == gift })
         else { return nil }
         var deposit = old
-        deposit.items[index].returnedOn = max(old.date, try await txn.bookZone(of: organization).date(at: txn.now()))
+        let today = try await txn.bookZone(of: organization).date(at: txn.now())
+        deposit.items[index].returnedOn = isReturned ? max(old.date, today) : nil
         try await book(deposit, replacing: old)
         return deposit.items[index].returnedOn
     }
 
-    private func stored(_ id: some Identifier) async throws -> Booking? {
+    func stored(_ id: some Identifier) async throws -> Booking? {
         try await txn.record(at: BookKeys.booking(id.rawValue, of: organization))?.record
     }
 
@@ -89,10 +104,12 @@ final class Bookkeeper {
     private func correct(
         _ id: some Identifier,
         to wanted: [BookLine],
-        derived: (old: [BookLine], new: [BookLine]) = ([], [])
+        derived: (old: [BookLine], new: [BookLine]) = ([], []),
+        historyBefore: CalendarDate? = nil
     ) async throws {
         let old = try await stored(id)
         var booking = old ?? Booking(id, of: organization, derived.old)
+        booking.historyBefore = historyBefore
         booking.correct(to: wanted, closedThrough: lastClosed)
         booking.isSummed = try await txn.maintains(.offlineSums)
         if let old, old.isSummed { sums.add(old, inPlaceOf: derived.old, sign: -1) }
@@ -126,7 +143,8 @@ extension OfflineGift {
         if isVoid { return [] }
         var line = BookLine(.gift, money, in: asset, on: date)
         (line.event, line.subject, line.method, line.reference) = (event, id.rawValue, method.name, reference)
-        return [line] + refunds.map { line.deducting($0.amount, as: .refund, from: method.refundAsset, on: $0.date) }
+        let all = [line] + refunds.map { line.deducting($0.amount, as: .refund, from: method.refundAsset, on: $0.date) }
+        return all.filter { isBooked(on: $0.date) }
     }
 }
 
@@ -136,6 +154,7 @@ extension OfflineSale {
     fileprivate var receiptLine: BookLine {
         var line = BookLine(.tickets, money, in: asset, on: date)
         (line.event, line.subject, line.method, line.reference) = (event, id.rawValue, method.name, reference)
+        line.isSale = true
         return line
     }
 

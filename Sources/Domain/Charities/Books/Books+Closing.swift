@@ -1,6 +1,7 @@
 internal import DomainAccounts
 internal import DomainCalendar
 package import DomainCore
+internal import DomainDonors
 internal import KVStore
 
 extension Books {
@@ -72,6 +73,7 @@ extension Books {
             zone: open.zone.name,
             codes: open.codes
         )
+        month.separatesRefunds = services.database.level >= .wholeBooks
         var calendar = open
         calendar.closed.append(month)
         let firstDay = open.closed.last?.lastDay.adding(days: 1) ?? CalendarDate(daysSince1970: 0)

@@ -114,7 +114,7 @@ extension Books {
                 throw DomainError.invalid(
                     "/giftIds/\(index)",
                     "unknown-gift",
-                    "must be the organization's cheque or cash, and not void"
+                    "must be the organization's cheque or cash, and neither void nor older than the books"
                 )
             }
             guard gift.money.currency == (gifts.first ?? gift).money.currency else {
@@ -162,5 +162,5 @@ extension OfflineSale {
 }
 
 extension OfflineGift {
-    var isDepositable: Bool { asset == .undeposited && !isVoid }
+    var isDepositable: Bool { asset == .undeposited && !isVoid && !isHistory }
 }

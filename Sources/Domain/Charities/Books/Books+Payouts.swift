@@ -100,8 +100,14 @@ extension Books {
         }
         guard let id = PayoutID(id) else {
             let payout = try await gatewayPayout(id, in: snapshot).payout
+            let previous = try await snapshot.gatewayPayout(before: payout)
+            if let last = try await bookingDay(of: payout, snapshot) {
+                let first = try await bookingDay(of: previous, snapshot) ?? previous?.arrival
+                let days = min(first?.adding(days: 1) ?? CalendarDate(daysSince1970: 0), last)...last
+                return try await BookPeriod(of: organization, days: days, calendar, snapshot)
+            }
             let accounts = calendar.events.filter { $0.currency == payout.money.currency }.flatMap(\.ledgerAccounts)
-            return try await period(accounts, after: snapshot.gatewayPayout(before: payout)?.end, through: payout.end)
+            return try await period(accounts, after: previous?.end, through: payout.end)
         }
         guard let payout = try await snapshot.payouts(withIDs: [id]).first, payout.status == .paid,
             calendar.events.contains(where: { $0.id == payout.event })
@@ -114,6 +120,13 @@ extension Books {
         var found = try await period([account], after: commits.filter { $0 < commits[0] }.max(), through: commits[0])
         found.payout = payout
         return found
+    }
+
+    /// Nil unless the payout is a line of these books, as on the site of one charity.
+    private func bookingDay(of payout: GatewayPayout?, _ snapshot: Snapshot) async throws -> CalendarDate? {
+        guard let id = payout?.transfers.first else { return nil }
+        return try await snapshot.record(Booking.self, at: BookKeys.booking(id, of: organization))?.record.lines.first?
+            .bookedOn
     }
 }
 

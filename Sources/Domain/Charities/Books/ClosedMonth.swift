@@ -15,6 +15,8 @@ package struct ClosedMonth: Record, Hashable {
     var causes = BookLabels()
     /// The closing balances of the carried accounts.
     package internal(set) var balances: [Balance] = []
+    /// Whether its exports tell refunds of tickets from those of gifts. False if closed below feature level 5.
+    var separatesRefunds = false
     package var unknownFields = UnknownFields()
 
     package struct Balance: Record, Hashable {
@@ -57,6 +59,7 @@ package struct ClosedMonth: Record, Hashable {
         codes = try reader.record(5)
         causes = try reader.record(6)
         balances = try reader.records(7)
+        separatesRefunds = try reader.flag(ifPresent: 8) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -67,6 +70,7 @@ package struct ClosedMonth: Record, Hashable {
         writer.record(5, codes)
         writer.record(6, causes)
         writer.records(7, balances)
+        writer.flag(8, separatesRefunds ? true : nil)
     }
 }
 
@@ -91,7 +95,7 @@ struct BookLabels: Record, Hashable {
 
 extension RecordView {
     /// In a transaction, this conflicts with a closing.
-    func lastClosedDay(of organization: OrganizationID) async throws -> CalendarDate? {
+    package func lastClosedDay(of organization: OrganizationID) async throws -> CalendarDate? {
         let days = try await count(at: BookKeys.closedDays(of: organization))
         return days == 0 ? nil : CalendarDate(daysSince1970: Int(days))
     }

@@ -249,5 +249,6 @@ extension BookLine {
     init(_ entry: LedgerEntry, at account: LedgerAccount, on date: CalendarDate = CalendarDate(daysSince1970: 0)) {
         self.init(Kind(entry), entry.money, in: .online, on: date)
         event = account.event
+        if case .eventSales = account { isSale = true }
     }
 }

@@ -24,7 +24,7 @@ struct OfflineLines: Sendable {
             sums = nil
             return
         }
-        var all: [DailySum] = gifts.map { sum in
+        var all: [DailySum] = gifts.filter { !$0.isHistory }.map { sum in
             let key = BookTotals.Key(
                 kind: sum.isRefund ? .refund : .gift,
                 asset: sum.isRefund ? sum.method.refundAsset : sum.method.asset,

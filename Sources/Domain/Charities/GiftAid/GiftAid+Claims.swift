@@ -79,6 +79,7 @@ extension GiftAid {
             }
             if schedule.gifts.isEmpty { throw DomainError(.conflict, "nothing-to-claim", "No gift can be claimed.") }
             try await txn.save(schedule, replacing: nil)
+            try await txn.book(schedule.claim)
             try await log(.claimMade, schedule.claim.id.rawValue, in: txn)
             return answer(schedule.claim)
         }
@@ -86,18 +87,23 @@ extension GiftAid {
 
     /// Takes back a claim that HMRC has not accepted, so that the next one has its lines again. Idempotent.
     ///
-    /// - Throws: `later-claim`, because a claim builds on all earlier ones.
+    /// - Throws: `later-claim`, because a claim builds on all earlier ones, or `illegal-transition` if it is paid.
     package func withdraw(_ id: GiftAidClaimID) async throws -> GiftAidClaim {
         try await services.database.transact { txn in
             try await authorizeChange(in: txn)
             let old = try await txn.giftAidSchedule(id, of: organization)
             if old.claim.isWithdrawn { return old.claim }
+            guard old.claim.paidOn == nil else {
+                let detail = "HMRC has paid this claim. If it has not, clear the day of its payment first."
+                throw DomainError(.conflict, "illegal-transition", detail)
+            }
             guard try await txn.giftAidClaims(of: organization).first(where: { !$0.isWithdrawn })?.id == id else {
                 throw DomainError(.conflict, "later-claim", "Only the latest claim can be withdrawn.")
             }
             var new = old
             new.claim.isWithdrawn = true
             try await txn.save(new, replacing: old)
+            try await txn.book(new.claim)
             try await log(.claimWithdrawn, id.rawValue, in: txn)
             return new.claim
         }.value

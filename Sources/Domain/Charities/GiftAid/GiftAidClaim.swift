@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonations
+package import DomainDonations
 
 /// Counts an organization's claims from 1.
 package struct GiftAidClaimID: Identifier {
@@ -24,6 +24,9 @@ package struct GiftAidClaim: Hashable, Sendable {
     /// Whether gifts or adjustments were left for the next claim.
     package let hasMore: Bool
     package internal(set) var isWithdrawn = false
+    /// The day on which HMRC's payment reached the bank, and its amount.
+    package internal(set) var paidOn: CalendarDate?
+    package internal(set) var paid: Int64?
     package var unknownFields = UnknownFields()
 
     /// Rounded down.
@@ -43,6 +46,8 @@ extension GiftAidClaim: Record {
         adjusted = try reader.signed(6)
         hasMore = try reader.flag(7)
         isWithdrawn = try reader.flag(8)
+        paidOn = try reader.text(ifPresent: 12).flatMap { CalendarDate($0) }
+        paid = try reader.signed(ifPresent: 13)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -54,11 +59,18 @@ extension GiftAidClaim: Record {
         writer.signed(6, adjusted)
         writer.flag(7, hasMore)
         writer.flag(8, isWithdrawn)
+        writer.text(12, paidOn?.description)
+        writer.signed(13, paid)
     }
 }
 
 /// A claim with its lines, which never change. It is one record, because a row for each gift would not fit a commit.
 package struct GiftAidSchedule: Hashable, Sendable {
+    package struct HeldGift: Hashable, Sendable {
+        package let line: GiftAidLine
+        package let doubt: TaxDetails.Doubt
+    }
+
     /// The rows of HMRC's spreadsheet. It also limits the adjustments.
     package static let maxLines = 1_000
 
@@ -66,6 +78,8 @@ package struct GiftAidSchedule: Hashable, Sendable {
     /// Oldest first.
     package let gifts: [GiftAidLine]
     package let adjustments: [GiftAidLine]
+    /// In a preview, the gifts that wait for a correction of their declaration. They are not stored.
+    package internal(set) var held: [HeldGift] = []
     package var unknownFields = UnknownFields()
 
     /// The lines that count, in the order in which they apply.

@@ -17,12 +17,26 @@ struct GiftAidCoverage {
         }
     }
 
+    /// Reads only the declarations of one donor's records.
+    init(of donor: Donor, in snapshot: Snapshot) async throws {
+        for record in donor.records {
+            let list = GiftAidKeys.declarations(ofRecord: record.id, of: record.organization)
+            for try await stored in snapshot.all(GiftAidDeclaration.byDonor, under: list)
+            where stored.record.status != .void {
+                byID[stored.record.id] = stored.record
+                byRecord[record.id, default: []].append(stored.record.id)
+            }
+        }
+    }
+
+    var isEmpty: Bool { byID.isEmpty }
+
     /// Nil for a void one.
     subscript(id: GiftAidDeclarationID) -> GiftAidDeclaration? { byID[id] }
 
     /// Returns the best first: the gift's own, then those of its own record, and among equals the latest.
     func declarations(covering gift: ReceivedGift, on day: CalendarDate, from donor: Donor?) -> [GiftAidDeclaration] {
-        if gift.isFromCompany(donor) { return [] }
+        if gift.isFromCompany(donor) || !gift.isOutrightGift { return [] }
         let all = candidates(for: gift, from: donor).compactMap { byID[$0] }.filter {
             $0.isVerified || $0.user == gift.payer
         }
@@ -45,6 +59,18 @@ struct GiftAidCoverage {
         if donor?.name == nil, gift.payer?.isGuest == true { return [gift.declarationID].compactMap(\.self) }
         let records = donor?.records.map(\.id) ?? [gift.offline?.contact].compactMap(\.self)
         return records.flatMap { byRecord[$0] ?? [] }
+    }
+}
+
+extension Snapshot {
+    /// Returns the ids of those of a donor's gifts that a declaration covers, and that staff have not excluded.
+    func giftAided(among gifts: [ReceivedGift], from donor: Donor, to id: OrganizationID) async throws -> Set<UInt64> {
+        let pounds = gifts.filter { $0.money.currency == GiftAidChoice.currency }
+        if pounds.isEmpty { return [] }
+        let coverage = try await GiftAidCoverage(of: donor, in: self)
+        let covered = pounds.filter { !coverage.declarations(covering: $0, on: $0.date, from: donor).isEmpty }.map(\.id)
+        let exclusions = try await entries(at: covered.map { GiftAidKeys.exclusion($0, of: id) })
+        return Set(zip(covered, exclusions).filter { $1 == nil }.map(\.0))
     }
 }
 

@@ -47,7 +47,7 @@ extension GiftAidDeclaration {
         let isVerified = donation.guest?.isConfirmed ?? account?.isEmailConfirmed ?? false
         // Anybody can type a guest's name and mail address, and must not declare for that guest's other gifts.
         let scope = donation.donor.isGuest && !isVerified ? .gift : choice.scope
-        let time = donation.made ?? stored.version.instant
+        let time = stored.paidAt
         let day = charity.day(at: time)
         return Self(
             id: GiftAidDeclarationID(donation.recurringGift?.rawValue ?? donation.id.rawValue),

@@ -20,6 +20,7 @@ struct GiftAidPlanner {
     private var claimed: [UInt64: GiftAidLine] = [:]
     private var gifts: [GiftAidLine] = []
     private var adjustments: [GiftAidLine] = []
+    private var held: [GiftAidSchedule.HeldGift] = []
     private var hasMore = false
 
     init(of organization: OrganizationID, in snapshot: Snapshot) async throws {
@@ -39,7 +40,8 @@ struct GiftAidPlanner {
     consuming func schedule(for selection: GiftAid.Selection) async throws -> GiftAidSchedule {
         let days = try selection.days(today: await snapshot.today(at: organization))
         func isSelected(_ gift: ReceivedGift) -> Bool {
-            days.contains(gift.date) && (selection.includesImported || gift.offline?.importID == nil)
+            days.contains(gift.date) && gift.offline?.certifiedElsewhere != true
+                && (selection.includesImported || gift.offline?.mayBeCertifiedElsewhere != true)
         }
         var filter = ReceivedGiftFilter()
         // A new time zone can move a claimed gift by up to two days.
@@ -50,7 +52,7 @@ struct GiftAidPlanner {
                 !$0.isAnonymous && !$0.isVoid && $0.money.currency == GiftAidChoice.currency
             }
             for (gift, donor) in zip(named, try await snapshot.donors(ofReceived: named, in: organization)) {
-                if let line = try await review(gift, from: donor), isSelected(gift) { gifts.append(line) }
+                if let line = try await review(gift, from: donor), isSelected(gift) { add(line) }
             }
             keepOldestGifts()
         }
@@ -64,7 +66,13 @@ struct GiftAidPlanner {
             adjusted: adjustments.total,
             hasMore: hasMore
         )
-        return GiftAidSchedule(claim: claim, gifts: gifts, adjustments: adjustments.sorted(by: Self.isOlder))
+        adjustments.sort(by: Self.isOlder)
+        return GiftAidSchedule(claim: claim, gifts: gifts, adjustments: adjustments, held: held)
+    }
+
+    private mutating func add(_ line: GiftAidLine) {
+        guard let doubt = coverage[line.declaration]?.details.giftAidDoubt else { return gifts.append(line) }
+        if held.count < GiftAidSchedule.maxLines { held.append(.init(line: line, doubt: doubt)) }
     }
 
     /// Adjusts a gift if too much of it is claimed, and returns a line if more can be.
@@ -83,7 +91,8 @@ struct GiftAidPlanner {
             }
             guard adjust(last, to: 0, .undeclared) else { return nil }
         }
-        guard amount > 0, let source = covering.first else { return nil }
+        guard amount > 0, let source = covering.first(where: { $0.details.giftAidDoubt == nil }) ?? covering.first
+        else { return nil }
         return GiftAidLine(gift.id, on: day, under: source, from: 0, to: amount)
     }
 

@@ -1,6 +1,6 @@
 package import DomainNotifications
 
-/// What one country requires on a receipt. `docs/organizers/receipts.md` names the sources.
+/// What one country requires on a receipt. `docs/api/tax-receipts.md` names the sources.
 ///
 /// Issued receipts refer to their profile by name, so new wording for a released profile needs a new name.
 package struct CountryProfile: Sendable, CaseIterable {
@@ -11,8 +11,13 @@ package struct CountryProfile: Sendable, CaseIterable {
     package var requiredFields: [ReceiptSettings.Field] = []
     package var needsDonorAddress = true
     package var coversCompanies = true
+    package var needsSignature = false
+    /// How much of a gift its donor may receive in return. The rest is certified. Nil for no limit.
+    package var maxBenefitPercent: Int64? = 0
     /// Nil if the country prescribes a form of its own, or has no tax receipts.
     package var form: Form?
+    /// The wording for gifts up to a limit in minor units. See ``Receipt/smallGiftForm``.
+    package var smallGifts: (limit: Int64, currency: String, form: Form)?
 
     /// The wording of a tax receipt.
     package struct Form: Sendable {
@@ -20,13 +25,13 @@ package struct CountryProfile: Sendable, CaseIterable {
         package let languages: [Language]
         package let title: String
         package var labels: [(field: ReceiptSettings.Field, text: String)] = []
-        /// Labels and values that are the same for all gifts.
+        /// Labels and values that are the same for all gifts for which the donor received nothing.
         package var constants: [(label: String, value: String)] = []
         package let eligibleLabel: String
         /// Printed before and after the eligible amount.
         package var amountGuard = ""
         package var note: String?
-        /// The note for tickets. Without one, tickets get no tax receipt.
+        /// The note for tickets and other benefits. Without one, tickets get no tax receipt.
         package var benefitNote: String?
     }
 
@@ -36,6 +41,7 @@ package struct CountryProfile: Sendable, CaseIterable {
         name: "US",
         title: "United States",
         needsDonorAddress: false,
+        maxBenefitPercent: nil,
         form: Form(
             languages: [.english],
             title: "Acknowledgment of your contribution",
@@ -50,6 +56,8 @@ package struct CountryProfile: Sendable, CaseIterable {
         name: "CA",
         title: "Canada",
         requiredFields: [.signatory, .placeOfIssue],
+        needsSignature: true,
+        maxBenefitPercent: 80,
         form: Form(
             languages: [.english, .french],
             title: "Official receipt for income tax purposes / Reçu officiel aux fins de l’impôt sur le revenu",
@@ -65,6 +73,7 @@ package struct CountryProfile: Sendable, CaseIterable {
         title: "France",
         requiredFields: [.signatory, .purpose, .category],
         coversCompanies: false,
+        needsSignature: true,
         form: Form(
             languages: [.french],
             title: "Reçu des dons et versements effectués par les particuliers",
@@ -83,7 +92,23 @@ package struct CountryProfile: Sendable, CaseIterable {
     package static let germany = CountryProfile(
         name: "DE",
         title: "Germany",
-        requiredFields: [.signatory, .placeOfIssue, .purpose, .taxOffice, .exemptionNotice]
+        requiredFields: [.signatory, .placeOfIssue, .purpose, .taxOffice, .exemptionNotice],
+        smallGifts: (
+            300_00, "EUR",
+            Form(
+                languages: [.german],
+                title: "Vereinfachter Spendennachweis (§ 50 Abs. 4 EStDV)",
+                labels: [
+                    (.purpose, "Begünstigter Zweck"), (.taxOffice, "Finanzamt"),
+                    (.exemptionNotice, "Bescheid"), (.exemptionDate, "Datum des Bescheids"),
+                ],
+                constants: [("Art der Zuwendung", "Spende, kein Mitgliedsbeitrag")],
+                eligibleLabel: "Betrag der Spende",
+                note: "Wir sind nach dem genannten Bescheid gemäß § 5 Abs. 1 Nr. 9 KStG von der Körperschaftsteuer "
+                    + "befreit und verwenden die Spende nur für den genannten Zweck. Bis 300 Euro genügt dieser Beleg "
+                    + "zusammen mit der Buchungsbestätigung Ihrer Bank als Nachweis."
+            )
+        )
     )
 
     /// Returns the names of the settings that are incomplete. `country` stands for the organization's profile.
@@ -92,7 +117,7 @@ package struct CountryProfile: Sendable, CaseIterable {
             + requiredFields.filter { settings?.values[$0] == nil }.map(\.name)
     }
 
-    func accepts(_ donor: ReceiptRecipient) -> Bool {
-        donor.name != nil && (donor.address != nil || !needsDonorAddress) && (coversCompanies || !donor.isCompany)
+    func acceptsBenefit(of line: ReceiptLine) -> Bool {
+        maxBenefitPercent.map { Int128(line.valueReceived) * 100 <= Int128(line.net) * Int128($0) } ?? true
     }
 }

@@ -18,9 +18,11 @@ struct DonorBookChanged: Job {
 
     static func schedule(_ change: DonorBookChange, _ services: Services, in txn: Transaction) async throws {
         guard txn.level >= .receiptRegister else { return }
-        // An imported gift gets a receipt only on request.
+        // A gift that may be certified elsewhere gets a receipt only on request.
         var items: [(gift: OfflineGiftID?, donor: DonorID?)] = change.offlineGifts.compactMap { old, new in
-            old == nil && (new?.importID != nil || new?.contact == nil) ? nil : ((old ?? new)?.id, old?.contact)
+            guard old?.differsForDonor(from: new) ?? (new?.mayBeCertifiedElsewhere == false && new?.contact != nil)
+            else { return nil }
+            return ((old ?? new)?.id, old?.contact)
         }
         if !change.movedOnlineGifts.isEmpty {
             let reader = try await GiftReader(of: change.organization, in: change.snapshot, details: .donor)
@@ -52,7 +54,7 @@ struct DonorBookChanged: Job {
         let found = try await snapshot.offlineGifts(withIDs: job.gifts, of: organization)
         let gifts = found.compactMap(\.self)
         var targets = try await ReceiptDrafter(of: organization, snapshot).targets(of: gifts)
-        for index in gifts.indices where gifts[index].importID != nil { targets[index].issuesFirst = false }
+        for index in gifts.indices where gifts[index].mayBeCertifiedElsewhere { targets[index].issuesFirst = false }
         for (id, gift) in zip(job.gifts, found) where gift == nil {
             targets.append(RegisterTarget(withdrawing: ReceiptKeys.latest(ofGift: id.rawValue, of: organization)))
         }

@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainNotifications
 internal import KVStore
 
 /// The latest receipt of an anonymous donation. It is stored with its donor, and leaves no trace in any register.
@@ -31,6 +32,7 @@ struct PrivateReceipt: Record {
         let last = try await txn.record(Self.self, at: key)?.record.receipt
         if let last, last.agrees(with: draft) || last.readAt > readAt.rawValue { return last }
         var receipt = last?.corrected(by: draft) ?? draft
+        receipt.issuer = receipt.issuer.storable(at: txn.level)
         receipt.number = .id(draft.subject, revision: (last?.issuedNumber.parts.revision ?? 0) + 1)
         receipt.replaces = last.map { [$0.issuedNumber] } ?? []
         (receipt.issuedAt, receipt.readAt) = (try await txn.now(), readAt.rawValue)

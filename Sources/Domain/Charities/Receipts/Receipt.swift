@@ -4,7 +4,7 @@ package import DomainNotifications
 
 /// A receipt or a yearly statement, with everything that it prints. One without ``issuedAt`` is a draft.
 ///
-/// Once issued, only its status changes: ``cancelledAt``, ``replacedBy`` and ``isMailed``.
+/// Once issued, only its status changes: ``cancelledAt``, ``replacedBy``, ``isMailed`` and ``delivery``.
 package struct Receipt: Record, Hashable {
     package enum Kind: UInt64, Hashable, Sendable, CaseIterable {
         /// One organization's part of a donation.
@@ -15,6 +15,14 @@ package struct Receipt: Record, Hashable {
         case statement = 4
 
         package var name: String { self == .offlineGift ? "offline-gift" : "\(self)" }
+    }
+
+    /// The raw values are persisted.
+    package enum Delivery: UInt64, Hashable, Sendable, CaseIterable {
+        case mail = 1
+        case post = 2
+
+        package var name: String { self == .mail ? "email" : "post" }
     }
 
     package let organization: OrganizationID
@@ -57,6 +65,12 @@ package struct Receipt: Record, Hashable {
     package internal(set) var replacedBy: ReceiptNumber?
     /// Whether the organization has mailed it, so that the donor must hear of a cancellation.
     var isMailed = false
+    /// How it went out with a yearly statement, or as one.
+    var delivery: Delivery?
+    /// The donor's language, in which a statement is printed. Without one, a document follows its reader.
+    package internal(set) var language: Language?
+    /// Whether staff have typed a statement's recipient, which then no longer follows the donor's record.
+    var isCorrected = false
     package var unknownFields = UnknownFields()
 
     init(
@@ -108,6 +122,9 @@ package struct Receipt: Record, Hashable {
         mayBeCertifiedElsewhere = try reader.flag(ifPresent: 21) ?? false
         settings = try reader.record(ifPresent: 30)
         dedication = try reader.text(ifPresent: 31)
+        delivery = try reader.choice(ifPresent: 50)
+        language = try reader.text(ifPresent: 51).flatMap(Language.init(rawValue:))
+        isCorrected = try reader.flag(ifPresent: 52) ?? false
         guard number != nil, !lines.isEmpty else { throw RecordError("a receipt has no number or no lines") }
     }
 
@@ -135,6 +152,9 @@ package struct Receipt: Record, Hashable {
         writer.flag(21, mayBeCertifiedElsewhere ? true : nil)
         writer.record(30, settings)
         writer.text(31, dedication)
+        writer.choice(50, delivery)
+        writer.text(51, language?.rawValue)
+        writer.flag(52, isCorrected ? true : nil)
     }
 }
 
@@ -148,6 +168,8 @@ extension Receipt {
     /// Whether a draft states the same gifts and amounts. Names do not count: only staff correct those.
     func agrees(with draft: Receipt) -> Bool {
         guard donor == draft.donor, lines.elementsEqual(draft.lines, by: { $0.agrees(with: $1) }) else { return false }
+        // A ticket type may be renamed, but what a donor received changes only by a correction.
+        if kind == .offlineGift, !lines[0].hasSameTerms(as: draft.lines[0]) { return false }
         return period?.first == draft.period?.first && period?.isOver == draft.period?.isOver
     }
 
@@ -162,20 +184,16 @@ extension Receipt {
         (next.issuer, next.recipient, next.isCertifiable) = (issuer, recipient, isCertifiable)
         (next.settings, next.dedication) = (settings, dedication)
         (next.addressee, next.mayBeCertifiedElsewhere) = (addressee, mayBeCertifiedElsewhere)
-        for (index, line) in lines.enumerated() {
+        for (index, line) in lines.enumerated() where line.event == next.lines[index].event {
             (next.lines[index].cause, next.lines[index].date) = (line.cause, line.date)
         }
-        return next
-    }
-
-    /// Sets ``isCertifiable`` on a draft.
-    mutating func applyProfile() {
-        guard kind != .statement, !mayBeCertifiedElsewhere, let profile = settings?.country else {
-            isCertifiable = false
-            return
+        if kind == .offlineGift, !lines[0].hasSameTerms(as: next.lines[0]) { next.applyProfile() }
+        if isCertifiable, settings?.country?.needsSignature == true {
+            // It is a new document, so the present signatory signs it.
+            next.settings?.signature = draft.settings?.signature
+            next.settings?.values[.signatory] = draft.settings?.values[.signatory]
+            next.applyProfile()
         }
-        isCertifiable =
-            profile.missingFields(of: issuer, settings).isEmpty && profile.accepts(recipient)
-            && (kind != .tickets || profile.form?.benefitNote != nil && !lines[0].isPlainSale)
+        return next
     }
 }

@@ -31,8 +31,20 @@ struct ReceiptDrafter {
         issuer = try await cached.letterhead(of: identity)
         var settings = try await cached.receiptSettings(of: organization)
         settings?.values[.bankDetails] = nil
-        self.settings = settings
         zone = NamedTimeZone(storedOrUTC: issuer.timeZone)
+        if settings?.isExemptionExpired(on: zone.date(at: snapshot.timestamp.instant)) == true {
+            settings?.values[.exemptionNotice] = nil
+        }
+        self.settings = settings
+    }
+
+    /// Returns the draft of a replacement with the organization's present details, settings and signature.
+    func renewed(_ issued: Receipt, to recipient: ReceiptRecipient) -> Receipt {
+        var draft = issued
+        (draft.issuer, draft.recipient) = (issuer, recipient)
+        draft.settings = draft.kind == .statement ? nil : settings
+        draft.applyProfile()
+        return draft
     }
 
     static func usualReads(for donations: [Donation], of organization: OrganizationID) -> [DomainKey] {
@@ -48,15 +60,18 @@ struct ReceiptDrafter {
         let donations = stored.map(\.record)
         let found = try await reader(of: donations.flatMap { $0.legs.map(\.event) }).gifts(of: stored)
         let gifts = Dictionary(found.map { ($0.id, $0) }) { first, _ in first }
+        let undeclared = try await withRevokedDeclaration(among: found)
         return zip(donations, try await snapshot.receipts(of: donations)).compactMap { donation, names in
             let shares = zip(donation.legs, names.shares).compactMap { leg, share in
                 gifts[leg.transfer.rawValue].map { (gift: $0, names: share) }
             }
             guard let first = shares.first else { return nil }
             let (lines, paidAt) = (shares.map { ReceiptLine($0.gift, cause: $0.names.cause) }, first.gift.createdAt)
-            let stated = donation.options.taxDetails
-            let recipient = ReceiptRecipient(name: stated?.name ?? names.donor, address: stated?.address)
+            let recipient = ReceiptRecipient(of: first.gift.taxFacts(payerName: names.donor))
             var draft = draft(.donation, donation.id.rawValue, to: recipient, lines, isOld: start.follows(paidAt))
+            for index in lines.indices where undeclared.contains(lines[index].gift) {
+                draft.lines[index].isGiftAided = false
+            }
             draft.issuer.name = identity?.profile.legalName ?? first.names.organization ?? issuer.name
             (draft.paidAt, draft.payer, draft.dedication) = (paidAt, donation.donor, donation.options.tribute)
             if let charge = first.gift.charge, charge != donation.total {
@@ -66,15 +81,34 @@ struct ReceiptDrafter {
         }
     }
 
+    /// Each gift of a series repeats the first one's declaration, even after the donor has cancelled it.
+    private func withRevokedDeclaration(among gifts: [ReceivedGift]) async throws -> Set<UInt64> {
+        var revoked: Set<UInt64> = []
+        for gift in gifts where gift.declaration != nil {
+            guard let series = gift.recurringGift else { continue }
+            let key = GiftAidKeys.declaration(GiftAidDeclarationID(series.rawValue), of: organization)
+            let declaration = try await snapshot.record(GiftAidDeclaration.self, at: key)?.record
+            if declaration?.isRevoked(on: gift.date) == true { revoked.insert(gift.id) }
+        }
+        return revoked
+    }
+
     func targets(of gifts: [OfflineGift]) async throws -> [RegisterTarget] {
-        let lines = try await reader(of: gifts.map(\.event)).gifts(of: gifts).map { ReceiptLine($0) }
+        let received = try await reader(of: gifts.map(\.event)).gifts(of: gifts)
         let donors = try await snapshot.donors(of: gifts.map { .offline($0) }, in: organization)
+        var declared: Set<UInt64> = []
+        // An import would read the declarations of each of its donors, for receipts that are seldom opened.
+        for case let (gift, donor?) in zip(received, donors)
+        where settings?.country?.hasGiftAid == true && gift.offline?.importID == nil {
+            declared.formUnion(try await snapshot.giftAided(among: [gift], from: donor, to: organization))
+        }
         return gifts.indices.map { index in
-            let (gift, line, donor) = (gifts[index], lines[index], donors[index])
+            let (gift, line) = (gifts[index], ReceiptLine(received[index]))
+            let recipient = ReceiptRecipient(of: received[index].taxFacts(donor: donors[index]))
             let isOld = start.follows(gift.recordedAt)
-            var draft = draft(.offlineGift, line.gift, to: ReceiptRecipient(donor), [line], isOld: isOld)
-            draft.donor = gift.contact
-            draft.mayBeCertifiedElsewhere = gift.importID != nil
+            var draft = draft(.offlineGift, line.gift, to: recipient, [line], isOld: isOld)
+            (draft.donor, draft.lines[0].isGiftAided) = (gift.contact, declared.contains(line.gift))
+            draft.mayBeCertifiedElsewhere = gift.mayBeCertifiedElsewhere
             draft.applyProfile()
             var target = RegisterTarget(draft)
             target.isWithdrawn = gift.isVoid
@@ -90,30 +124,28 @@ struct ReceiptDrafter {
             withdrawing: ReceiptKeys.latest(ofGift: reservation.receiptID, of: organization)
         )
         guard sale.hasReceipt, let method = sale.method else { return withdrawal }
-        var paidAt: Instant?
-        if let transfer = reservation.sale { paidAt = try await snapshot.transfer(transfer, in: nil)?.version.instant }
+        var paidAt = reservation.charged
+        if paidAt == nil, let transfer = reservation.sale {
+            paidAt = try await snapshot.transfer(transfer, in: nil)?.version.instant
+        }
         let days = sale.offlinePayments.filter { !$0.isVoid }.map(\.date)
         guard let date = paidAt.map(zone.date(at:)) ?? days.max() else { return withdrawal }
-        let places = reservation.valuedPlaces
-        let types = try await snapshot.ticketTypes(places.map(\.type), of: event.id)
+        let facts = reservation.taxFacts(
+            buyer: try await snapshot.buyerName(of: reservation),
+            typeNames: try await snapshot.ticketTypes(reservation.valuedPlaces.map(\.type), of: event.id)
+                .map(\.details.name),
+            paidOn: date
+        )
         let line = ReceiptLine(
             gift: reservation.receiptID,
             event: event.id,
             cause: event.details.name,
-            date: date,
             method: method,
             money: sale.paid,
             returned: sale.returned.amount,
-            benefit: zip(places, types).map { "\($0.count) × \($1.details.name)" }.joined(separator: ", "),
-            valueReceived: places.reduce(0) { $0 + $1.count * $1.value },
-            isPlainSale: !reservation.hasStatedValue
+            facts: facts
         )
-        let recipient = ReceiptRecipient(
-            name: try await snapshot.buyerName(of: reservation).map { reservation.company ?? $0 },
-            address: reservation.billing?.address,
-            isCompany: reservation.company != nil
-        )
-        var draft = draft(.tickets, reservation.id.rawValue, to: recipient, [line], isOld: false)
+        var draft = draft(.tickets, reservation.id.rawValue, to: ReceiptRecipient(of: facts), [line], isOld: false)
         (draft.paidAt, draft.payer) = (paidAt, reservation.isKeptByStaff ? nil : reservation.holder)
         if reservation.charge != reservation.total { draft.charge = reservation.charge.amount }
         return RegisterTarget(draft)
@@ -145,10 +177,35 @@ extension ReceiptLine {
             gift: gift.id,
             event: gift.event,
             cause: cause ?? gift.cause,
-            date: date ?? gift.date,
             method: gift.exactMethod,
             money: gift.money,
-            returned: gift.isVoid ? gift.refunded : gift.returnedToDonor
+            returned: gift.isVoid ? gift.refunded : gift.returnedToDonor,
+            facts: gift.taxFacts(payerName: nil)
+        )
+        if let date { self.date = date }
+    }
+
+    fileprivate init(
+        gift: UInt64,
+        event: EventID,
+        cause: String,
+        method: String,
+        money: Money,
+        returned: Int64,
+        facts: TaxFacts
+    ) {
+        self.init(
+            gift: gift,
+            event: event,
+            cause: cause,
+            date: facts.paidOn,
+            method: method,
+            money: money,
+            returned: returned,
+            benefit: facts.terms.benefit,
+            valueReceived: facts.terms.valueReceived,
+            isPlainSale: !facts.terms.isDeductible,
+            isGiftAided: facts.declaration != nil
         )
     }
 }

@@ -15,11 +15,15 @@ package struct ReceiptLine: Record, Hashable {
     package let money: Money
     /// Refunds and chargebacks, in minor units.
     package let returned: Int64
-    /// The tickets that the payer received, and their value in minor units.
+    /// The tickets or goods that the payer received, and their value in minor units.
     package internal(set) var benefit: String?
     package internal(set) var valueReceived: Int64 = 0
-    /// Whether no ticket type states a value, so that no part of the payment is a gift.
+    /// Whether no part is deductible: staff have said so of a gift, or no ticket type states a value.
     package internal(set) var isPlainSale = false
+    /// Whether a Gift Aid declaration covered it.
+    package internal(set) var isGiftAided = false
+    /// On a statement, the company for which its donor has paid this gift.
+    package internal(set) var company: String?
     package var unknownFields = UnknownFields()
 
     package var net: Int64 { max(0, money.amount - returned) }
@@ -27,8 +31,13 @@ package struct ReceiptLine: Record, Hashable {
     /// The part that is a gift.
     package var eligible: Int64 { isPlainSale ? 0 : max(0, net - valueReceived) }
 
+    func hasSameTerms(as other: ReceiptLine) -> Bool {
+        (benefit, valueReceived, isPlainSale) == (other.benefit, other.valueReceived, other.isPlainSale)
+    }
+
     func agrees(with other: ReceiptLine) -> Bool {
-        (gift, money, returned, valueReceived) == (other.gift, other.money, other.returned, other.valueReceived)
+        (gift, event, money, returned) == (other.gift, other.event, other.money, other.returned)
+            && (valueReceived, isPlainSale) == (other.valueReceived, other.isPlainSale)
     }
 }
 
@@ -44,6 +53,8 @@ extension ReceiptLine {
         benefit = try reader.text(ifPresent: 8)
         valueReceived = try reader.signed(ifPresent: 9) ?? 0
         isPlainSale = try reader.flag(ifPresent: 10) ?? false
+        isGiftAided = try reader.flag(ifPresent: 11) ?? false
+        company = try reader.text(ifPresent: 20)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -57,6 +68,8 @@ extension ReceiptLine {
         writer.text(8, benefit)
         writer.signed(9, valueReceived == 0 ? nil : valueReceived)
         writer.flag(10, isPlainSale ? true : nil)
+        writer.flag(11, isGiftAided ? true : nil)
+        writer.text(20, company)
     }
 }
 

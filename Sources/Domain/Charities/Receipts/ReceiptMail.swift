@@ -59,7 +59,12 @@ struct ReceiptMail: Job {
             guard notifier.settings.hasMail, let receipt = attached.first,
                 let delivery = try await snapshot.delivery(of: receipt)
             else { return { _ in } }
-            let owner = try await snapshot.requiredEvent(receipt.lines[0].event).owner
+            let language =
+                if receipt.kind == .tickets, let payer = receipt.payer {
+                    try await snapshot.language(ofUser: payer)
+                } else {
+                    try await snapshot.language(of: snapshot.holder(of: receipt), in: organization)
+                }
             let mail = AddressMail(
                 to: delivery.address,
                 notice: job.reason == .copy ? Notices.receiptCopy : Notices.receiptCancelled,
@@ -68,7 +73,7 @@ struct ReceiptMail: Job {
                     NoticeArgument("organization", .text(receipt.issuer.name ?? receipt.lines[0].cause)),
                     NoticeArgument("number", .text(job.number.description)), NoticeArgument(organization: organization),
                 ],
-                language: try await snapshot.language(ofUser: receipt.payer ?? owner),
+                language: language,
                 isOptional: false,
                 cause: job.cause,
                 tracking: delivery.tracking

@@ -15,6 +15,10 @@ package struct ReceiptRecipient: Record, Hashable {
         self.isCompany = isCompany
     }
 
+    init(of facts: TaxFacts) {
+        self.init(name: facts.payer.name, address: facts.payer.address, isCompany: facts.payer.isCompany)
+    }
+
     package init(_ donor: Donor?) {
         self.init(name: donor?.name, address: donor?.details.address, isCompany: donor?.details.isCompany ?? false)
     }

@@ -1,3 +1,5 @@
+package import DomainAccounts
+internal import DomainCalendar
 package import DomainCore
 package import KVStore
 
@@ -14,6 +16,8 @@ package struct ReceiptSettings: Record, Hashable {
         case legalText = 8
         /// For invoices and requests to pay. Receipts do not store it. Belongs to feature level 5.
         case bankDetails = 9
+        /// In the form `2024-05-03`. Belongs to feature level 5.
+        case exemptionDate = 10
 
         package var name: String { "\(self)" }
 
@@ -32,7 +36,13 @@ package struct ReceiptSettings: Record, Hashable {
             case .purpose: ("Purpose", "The organization's charitable object.")
             case .category: ("Category", "The kind of organization under tax law.")
             case .taxOffice: ("Tax office", "The office that granted the exemption.")
-            case .exemptionNotice: ("Exemption notice", "Its date and the period that it covers.")
+            case .exemptionNotice: ("Exemption notice", "Its kind, and the period that it covers.")
+            case .exemptionDate:
+                (
+                    "Date of the exemption notice",
+                    "In Germany, gifts up to €300 then need no official form. "
+                        + "We warn you after five years; a notice under § 60a AO lasts only three."
+                )
             case .legalText: ("Legal text", "Printed below the amounts.")
             case .bankDetails: ("Bank details", "Shown on invoices and in requests to pay, for transfers and cheques.")
             }
@@ -42,20 +52,44 @@ package struct ReceiptSettings: Record, Hashable {
     /// The ``CountryProfile/name``.
     private var code: String?
     package var values: [Field: String] = [:]
+    /// The version of a ``ReceiptSignature``.
+    package internal(set) var signature: UInt64?
     package var unknownFields = UnknownFields()
 
     package init(country: CountryProfile? = nil) { code = country?.name }
 
     package var country: CountryProfile? { CountryProfile.allCases.first { $0.name == code } }
 
+    /// Whether donors get only an acknowledgement, because the country's tax receipts must be signed.
+    package var lacksSignature: Bool { signature == nil && country?.needsSignature == true }
+
+    package var exemptionDate: CalendarDate? { values[.exemptionDate].flatMap { CalendarDate($0) } }
+
+    /// Returns whether the notice is more than five years old. Nothing may be certified under it then (§ 63 (5) AO).
+    func isExemptionExpired(on day: CalendarDate) -> Bool {
+        country?.requiredFields.contains(.exemptionNotice) == true && day > exemptionDate?.adding(5, .year) ?? day
+    }
+
+    /// Tells staff why donors get no tax receipts although a country is chosen.
+    package func warning(for organization: OrganizationIdentity, at now: Instant) -> String? {
+        if lacksSignature {
+            return "Donors get an acknowledgement and no tax receipt until an owner uploads a signature."
+        }
+        guard isExemptionExpired(on: organization.day(at: now)) else { return nil }
+        return
+            "Your exemption notice is more than five years old. No gift is certified until an owner enters a newer one."
+    }
+
     package init(from reader: inout RecordReader) throws(RecordError) {
         code = try reader.text(ifPresent: 1)
         for field in Field.allCases { values[field] = try reader.text(ifPresent: field.rawValue) }
+        signature = try reader.number(ifPresent: 11)
     }
 
     package func write(to writer: inout RecordWriter) {
         writer.text(1, code)
         for field in Field.allCases { writer.text(field.rawValue, values[field]) }
+        writer.number(11, signature)
     }
 }
 

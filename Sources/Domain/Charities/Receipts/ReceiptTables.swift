@@ -8,6 +8,7 @@ extension Table {
     static let receiptSeries = Table.extended(172)
     static let receiptSettings = Table.extended(173)
     static let privateReceipts = Table.extended(174)
+    static let receiptSignatures = Table.extended(219)
 }
 
 enum ReceiptKeys {

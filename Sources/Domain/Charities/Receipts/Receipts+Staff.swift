@@ -113,16 +113,16 @@ extension Receipts {
         let (holder, donor) = (try await snapshot.holder(of: known)?.id, try await snapshot.donor(of: known)?.id)
         return try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
             let old = try await validReceipt(number, of: id, for: user, txn)
-            var draft = old
-            (draft.issuer, draft.recipient) = (drafter.issuer, correction.recipient)
+            var draft = drafter.renewed(old, to: correction.recipient)
+            draft.issuer = draft.issuer.storable(at: txn.level)
             if holder != donor, draft.recipient != old.recipient { draft.addressee = donor }
             if correction.certifiesImport { draft.mayBeCertifiedElsewhere = false }
-            draft.settings = draft.kind == .statement ? nil : drafter.settings
             for (index, line) in old.lines.enumerated() {
                 draft.lines[index].cause = events[line.event]?.details.name ?? line.cause
             }
             draft.applyProfile()
             if draft == old { return answer(old) }
+            draft.isCorrected = draft.language != nil
             try draft.checkSize()
             var writer = try await RegisterWriter(of: id, by: user, in: txn)
             try await services.recordActivity(.receiptReplaced, by: user, for: id, in: txn)
@@ -165,15 +165,26 @@ extension Receipts {
     }
 
     /// Requires an owner. The settings apply to receipts that are issued from now on.
+    /// A new signatory removes the signature, which is their predecessor's.
     ///
     /// - Throws: `invalid` if something that the country profile requires is missing.
-    package func save(_ settings: ReceiptSettings, of id: OrganizationID, by user: UserID) async throws {
-        let issuer = Letterhead(try await database.snapshot().identity(of: id))
-        _ = try await database.transact { txn in
+    @discardableResult
+    package func save(_ new: ReceiptSettings, of id: OrganizationID, by user: UserID) async throws -> ReceiptSettings {
+        let identity = try await database.snapshot().identity(of: id)
+        let issuer = Letterhead(identity)
+        return try await database.transact { txn in
             try await services.requireOwner(of: id, Actor(user: user, roles: []), txn)
             guard hasRegister else { throw DomainError.upgradeNotFinished }
-            if settings.values[.bankDetails] != nil, txn.level < .invoices { throw DomainError.upgradeNotFinished }
-            var errors = ValidationErrorCollector()
+            if new.values[.bankDetails] != nil, txn.level < .invoices { throw DomainError.upgradeNotFinished }
+            if new.exemptionDate != nil, txn.level < .signatures { throw DomainError.upgradeNotFinished }
+            var (settings, errors) = (new, ValidationErrorCollector())
+            if let old = try await txn.receiptSettings(of: id) {
+                let signatories = [old, new].map { $0.values[.signatory]?.searchWords }
+                if signatories[0] ?? signatories[1] == signatories[1] { settings.signature = old.signature }
+            }
+            if let date = new.exemptionDate, let today = identity?.day(at: try await txn.now()), date > today {
+                errors.add("/exemptionDate", "out-of-range", "must not be in the future")
+            }
             for name in settings.country?.missingFields(of: issuer, settings) ?? [] {
                 let ofProfile = "needs a postal address and a charity or tax number in the organization's profile"
                 errors.add("/" + name, "required", name == "country" ? ofProfile : "is required in this country")
@@ -181,7 +192,8 @@ extension Receipts {
             try errors.finish()
             txn.put(settings, at: ReceiptKeys.settings(of: id))
             try await services.recordActivity(.receiptSettingsChanged, by: user, for: id, in: txn)
-        }
+            return settings
+        }.value
     }
 
     func snapshot(of id: OrganizationID, for user: UserID) async throws -> Snapshot {

@@ -13,6 +13,7 @@ package import KVStore
 package struct Receipts: Sendable {
     let services: Services
     @Boxed var notifications: NotificationSettings
+    @Boxed var quotas: Quotas
 
     var database: Database { services.database }
     var hasRegister: Bool { database.level >= .receiptRegister }
@@ -66,7 +67,8 @@ package struct Receipts: Sendable {
     package func statement(ofDonor id: DonorID, from organization: OrganizationID, year: Int) async throws -> Receipt {
         let snapshot = try await database.snapshot()
         guard let donor = try await snapshot.donor(id, of: organization) else { throw DomainError.notFound }
-        let draft = try await snapshot.statementDraft(of: donor, from: organization, year: year)
+        let builder = try await StatementBuilder(of: organization, in: snapshot)
+        let (draft, _) = try await builder.draft(for: donor, year: year, at: database.level)
         let issued = try await register(RegisterTarget(draft, of: donor, year: year), of: organization, snapshot)
         return draft.lines.isEmpty ? draft : issued ?? draft
     }

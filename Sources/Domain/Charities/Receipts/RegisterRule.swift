@@ -1,13 +1,15 @@
 internal import DomainCore
 internal import KVStore
 
-/// Checks that a series has no gaps, and that replacements and their predecessors cite each other.
+/// Checks that a series has no gaps, that replacements and their predecessors cite each other, and that signatures exist.
 struct RegisterRule: VerificationRule {
     private static let name = "receipt-register"
 
     func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
         switch item.table {
         case .receiptRegister: return expectations(of: try item.record())
+        case .receiptSettings:
+            return expectSignature(try item.record(ReceiptSettings.self), of: OrganizationID(try item.number(at: 0)))
         case .receiptSeries:
             let (id, last) = (OrganizationID(try item.number(at: 0)), try item.record(ReceiptSeries.self).lastNumber)
             let next = ReceiptNumber.serial(last &+ 1)
@@ -21,6 +23,7 @@ struct RegisterRule: VerificationRule {
     private func expectations(of receipt: Receipt) -> [Expectation] {
         let (id, number, isValid) = (receipt.organization, receipt.issuedNumber, receipt.isValid)
         var expected = receipt.replaces.map { expect($0, of: id) { $0.replacedBy == number } }
+        expected += expectSignature(receipt.settings, of: id)
         if let next = receipt.replacedBy {
             expected.append(expect(next, of: id) { !isValid && $0.replaces.contains(number) })
         }
@@ -29,6 +32,12 @@ struct RegisterRule: VerificationRule {
         return expected + [
             Expectation(Self.name, ReceiptKeys.series(of: id), "the series of \(id)") { (_: ReceiptSeries) in true }
         ]
+    }
+
+    private func expectSignature(_ settings: ReceiptSettings?, of id: OrganizationID) -> [Expectation] {
+        guard let version = settings?.signature else { return [] }
+        let key = ReceiptSignature.key(version, of: id)
+        return [Expectation(Self.name, key, "signature \(version) of \(id)") { (_: ReceiptSignature) in true }]
     }
 
     private func expect(

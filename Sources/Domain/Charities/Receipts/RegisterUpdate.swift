@@ -11,6 +11,8 @@ struct RegisterTarget: Sendable {
     var isWithdrawn = false
     /// Whether the draft is issued even if it has no predecessor.
     var issuesFirst = false
+    /// Returns a better version of a document that agrees with its gifts. For a receipt, it counts only if it certifies.
+    var renewal: (@Sendable (Receipt) -> Receipt?)?
 
     init(_ draft: Receipt) {
         keys = [draft.latestKeys[0]]
@@ -38,6 +40,17 @@ struct RegisterUpdate: Sendable {
         case keep
         case cancel
         case issue(Receipt)
+        /// Like `issue`, and the donor gets no notice of the cancellation, because nothing on it was wrong.
+        case renew(Receipt)
+    }
+
+    /// What ``apply(in:)`` would leave for a target.
+    struct Plan {
+        let document: Receipt?
+        let isNew: Bool
+        let replaces: Bool
+        /// Why a renewal would not certify the gift.
+        let obstacle: ReceiptObstacle?
     }
 
     /// Reads the register in two round trips. Of targets with the same keys, only the first counts.
@@ -69,6 +82,22 @@ struct RegisterUpdate: Sendable {
         return latest.map(\.first)
     }
 
+    var plans: [Plan] {
+        zip(targets, latest).map { target, found in
+            switch action(for: target, found) {
+            case .issue(let draft), .renew(let draft):
+                Plan(document: draft, isNew: true, replaces: !found.isEmpty, obstacle: target.renewal?(draft)?.obstacle)
+            case .keep, .cancel:
+                Plan(
+                    document: found.first,
+                    isNew: false,
+                    replaces: !found.isEmpty,
+                    obstacle: (found.first ?? target.draft).flatMap { target.renewal?($0)?.obstacle }
+                )
+            }
+        }
+    }
+
     /// Returns each target's document.
     @discardableResult func apply(in txn: Transaction) async throws -> [Receipt?] {
         if let unchanged { return unchanged }
@@ -87,6 +116,9 @@ struct RegisterUpdate: Sendable {
                 draft.readAt = readAt
                 let issued = try await writer.issue(draft, replacing: found)
                 found = [target.isWithdrawn ? try await writer.cancel(issued, readAt: readAt) : issued]
+            case .renew(var draft):
+                (draft.readAt, draft.number) = (readAt, nil)
+                found = [try await writer.issue(draft, replacing: found, notifies: false)]
             }
             results.append(found.first)
         }
@@ -102,13 +134,20 @@ struct RegisterUpdate: Sendable {
     }
 
     private func action(for target: RegisterTarget, _ found: [Receipt]) -> Action {
+        func renewed(_ document: Receipt) -> Receipt? {
+            target.renewal?(document).flatMap { $0.kind == .statement || $0.servesForTax ? $0 : nil }
+        }
         guard let last = found.first else {
-            return target.issuesFirst ? target.draft.map(Action.issue) ?? .keep : .keep
+            guard let draft = target.draft else { return .keep }
+            if target.renewal != nil, let better = draft.servesForTax ? draft : renewed(draft) { return .renew(better) }
+            return target.issuesFirst ? .issue(draft) : .keep
         }
         if found.contains(where: { $0.readAt > readAt }) { return .keep }
         guard let draft = target.draft, !target.isWithdrawn else {
             return found.contains(where: \.isValid) ? .cancel : .keep
         }
-        return found.count == 1 && last.isValid && last.agrees(with: draft) ? .keep : .issue(last.corrected(by: draft))
+        if found.count == 1, last.isValid, last.agrees(with: draft) { return renewed(last).map(Action.renew) ?? .keep }
+        let next = last.corrected(by: draft)
+        return .issue(renewed(next) ?? next)
     }
 }

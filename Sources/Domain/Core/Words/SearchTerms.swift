@@ -80,6 +80,11 @@ package struct SearchTerms {
         preconditionFailure("there is only one empty term")
     }
 
+    /// Returns the list of the records that have a word as a whole term.
+    package static func list(of word: String, in scope: DomainKey) -> DomainKey {
+        scope.appending(raw: Array(word.utf8).prefix(termBytes)).appending(byte: whole)
+    }
+
     /// Returns the prefix of the lists of all terms that begin with a word, and the lists of shorter, cut terms.
     static func lists(for word: String, in scope: DomainKey) -> [DomainKey] {
         let bytes = Array(word.utf8)

@@ -139,7 +139,7 @@ extension OrderEditor {
         if txn.level >= .letterheads {
             let profile = try await txn.profile(of: order.organization) ?? OrganizationProfile()
             let seller = OrganizationIdentity(id: order.organization, name: names.seller, profile: profile)
-            invoice.letterhead = Letterhead(seller)
+            invoice.letterhead = Letterhead(seller).storable(at: txn.level)
         }
         txn.put(number, at: key)
         try await txn.insert(invoice)

@@ -25,7 +25,16 @@ extension DonorLists {
     ) async throws -> Export<ReceivedGift> {
         let reader = try await reader(of: organization, filter, for: user)
         try await context.services.recordActivity(.giftsExported, by: user, for: organization, event: filter.event)
-        return { try await withCurrentConsent(reader, filter, PageRequest(limit: 500, after: $0)) }
+        let giftAid = try await receipts?.giftAidLookup(of: organization, in: reader.snapshot)
+        return { cursor in
+            let page = try await withCurrentConsent(reader, filter, PageRequest(limit: 500, after: cursor))
+            let covered = try await giftAid?(page.items) ?? []
+            return page.map { gift in
+                var gift = gift
+                gift.hasGiftAid = covered.contains(gift.id)
+                return gift
+            }
+        }
     }
 
     /// Returns the sum of the net amounts, or nil if there are too many gifts for a waiting caller.

@@ -106,7 +106,7 @@ extension OfflineGift {
         key: "organization │ term │ gift",
         backfill: .giftSearch,
         entries: { gift in
-            guard gift.contact != nil, let terms = gift.terms else { return [] }
+            guard gift.contact != nil, let terms = gift.searchTerms else { return [] }
             let scope = DonorKeys.rows(.offlineGiftWords, of: gift.organization)
             return terms.entries(in: scope, position: gift.id.rawValue, limit: maxWordEntries)
         },
@@ -126,9 +126,9 @@ extension OfflineGift {
         record: key(endingIn:)
     )
 
-    var wordCount: Int { terms?.entryCount(limit: Self.maxWordEntries) ?? 0 }
+    var wordCount: Int { searchTerms?.entryCount(limit: Self.maxWordEntries) ?? 0 }
 
-    private var terms: SearchTerms? {
+    private var searchTerms: SearchTerms? {
         if reference == nil, note == nil { return nil }
         let short = reference.flatMap { $0.utf8.count <= Self.shortReferenceBytes ? $0 : nil }
         return SearchTerms(names: [short], texts: [reference, note])

@@ -38,7 +38,13 @@ package protocol GiftReceiptProvider: Capability {
         of organization: OrganizationID,
         in snapshot: Snapshot
     ) async throws -> [UInt64]
+
+    /// Reads the organization's Gift Aid declarations once. Returns nil if it has none.
+    static func giftAidLookup(of organization: OrganizationID, in snapshot: Snapshot) async throws -> GiftAidLookup?
 }
+
+/// Returns the ids of those gifts that a declaration covers, and that staff have not excluded.
+package typealias GiftAidLookup = @Sendable ([ReceivedGift]) async throws -> Set<UInt64>
 
 extension ServiceRegistry {
     package var giftReceipts: (any GiftReceiptProvider.Type)? {

@@ -7,7 +7,7 @@ internal import KVStore
 /// The causes' ledger histories and offline gifts, merged latest first, and cut to about a period.
 ///
 /// Offline gifts are indexed by day. Ledger entries are in the order of their ids, which follows the time of settlement,
-/// so a binary search finds the period's end. A card gift is dated when it began: the search therefore starts after the
+/// so a binary search finds the period's end. A card gift is dated by its charge: the search therefore starts after the
 /// last settlement of a gift of the period, which ``IndexedDonation/late`` knows.
 ///
 /// A cursor is the length of the cursor in the ledger, that cursor, and the one among offline gifts.

@@ -123,7 +123,8 @@ extension IndexedDonation {
             try await snapshot.records(at: cards.map { LedgerKeys.transfer($0.leg.transfer, in: $0.leg.home) })
         for (index, (payment, transfer)) in zip(cards.map(\.index), zip(payments, transfers)) {
             if !donations[index].isAnonymous { records[index].gatewayID = payment.record.intent }
-            if let given = donations[index].made, transfer.version.instant > given.advanced(by: usualDelay) {
+            let given = donations[index].charged ?? donations[index].made
+            if let given, transfer.version.instant > given.advanced(by: usualDelay) {
                 records[index].delay = (given, transfer.version.instant)
             }
         }

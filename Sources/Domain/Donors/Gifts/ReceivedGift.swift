@@ -34,7 +34,7 @@ package struct ReceivedGift: Sendable {
     package let money: Money
     /// In the organization's time zone.
     package let date: CalendarDate
-    /// When it was given or, for an offline gift, recorded.
+    /// When it was paid or, for an offline gift, recorded.
     package let createdAt: Instant
     /// One of ``methods``. It is `card` for every payment through the gateway; see ``exactMethod``.
     package let method: String
@@ -61,6 +61,8 @@ package struct ReceivedGift: Sendable {
     package internal(set) var publicName: String?
     /// Nil for a single gift, and for every anonymous one.
     package internal(set) var recurring: RecurringGift.Status?
+    /// Whether a declaration covers it, and staff have not excluded it. Only exports look this up.
+    package internal(set) var hasGiftAid = false
     private let origin: Origin?
 
     /// The gross amount less refunds and chargebacks. Totals are sums of it, so fees are not deducted.
@@ -103,7 +105,7 @@ package struct ReceivedGift: Sendable {
             let donation = stored.record
             source = .online
             money = Money(leg.amount, donation.currency)
-            createdAt = donation.made ?? stored.version.instant
+            createdAt = stored.paidAt
             date = zone.date(at: createdAt)
             method = donation.payment == nil ? "wallet" : "card"
             (isAnonymous, message, refunded) = (donation.isAnonymous, donation.message, leg.refunded)

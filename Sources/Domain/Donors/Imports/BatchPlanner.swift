@@ -7,6 +7,13 @@ internal import KVStore
 /// A gift's amount, day and donor never change, because receipts and closed months cite them. An update adds a refund,
 /// or voids the gift and books another, which belongs to the first one's import.
 struct BatchPlanner {
+    /// What became of a row. It is new unless an id or its content has identified it.
+    struct Verdict {
+        var standing = ImportStanding.new
+        var gift: UInt64?
+        var addsRefund = false
+    }
+
     /// Gifts without a transaction id are searched among this many of their day. Others are only recognized.
     private static let maxGiftsOfDay = 2_000
     private static let operationsPerChange = 8
@@ -19,13 +26,28 @@ struct BatchPlanner {
     private var ids: ArraySlice<UInt64>
     private var storedRows: [DonorDigest: ImportedRow] = [:]
     private var gifts: [OfflineGiftID: OfflineGift] = [:]
-    private var days: [CalendarDate: [OfflineGiftID]] = [:]
+    private var days: [DomainKey: [OfflineGiftID]] = [:]
     private var exported: Set<UInt64> = []
     /// Only for the ids that may have several gifts.
-    private var slots: [String: TransactionSlots] = [:]
+    private var slots: [TransactionSlots.Name: TransactionSlots] = [:]
+    private let secrets: any SecretMaker
+    /// Only in a trial: the copies that its earlier rows have met, by ``DonorDigest/short``.
+    private let met: [UInt64: Int]?
+    /// Of the row at hand: its verdict, and what it has changed, as it was before.
+    private var verdict = Verdict()
+    private var oldRows: [DonorDigest: ImportedRow] = [:]
+    private var oldGift: OfflineGift?
+    private var isAlias = false
 
     private var upload: GiftImport { batch.upload }
     private var now: Instant { snapshot.timestamp.instant }
+
+    /// The stored rows that it has met, with the number of their copies.
+    var metCopies: [(DonorDigest, Int)] {
+        batch.rows.compactMap {
+            storedRows[$0] != nil && $1.isClaimed(by: upload.id) ? ($0, $1.copies(metBy: upload.id)) : nil
+        }
+    }
 
     init(
         _ upload: GiftImport,
@@ -33,50 +55,111 @@ struct BatchPlanner {
         _ snapshot: Snapshot,
         _ context: DonorContext
     ) async throws {
+        try await self.init(trying: upload, for: candidates, nil, snapshot, context)
+    }
+
+    /// - Parameter met: If given, the planner only yields verdicts, and its batch must not be written.
+    init(
+        trying upload: GiftImport,
+        for candidates: [ImportCandidate],
+        _ met: [UInt64: Int]?,
+        _ snapshot: Snapshot,
+        _ context: DonorContext
+    ) async throws {
         batch = ImportBatch(upload: upload)
-        self.snapshot = snapshot
-        ids = candidates.isEmpty ? [] : try await context.services.ids.mint(candidates.count).sorted()[...]
+        (self.snapshot, self.met, secrets) = (snapshot, met, context.secrets)
+        ids =
+            met != nil || candidates.isEmpty
+            ? candidates.map { UInt64($0.line) }[...]
+            : try await context.services.ids.mint(candidates.count).sorted()[...]
         let organization = upload.organization
-        let digests = candidates.flatMap(\.contents) + candidates.compactMap(\.transaction)
-        try await loadRows(digests)
-        try await loadGifts(digests.compactMap { storedRows[$0]?.source })
-        try await loadSlots(for: candidates, context.secrets)
+        let digests =
+            candidates.flatMap(\.contents) + candidates.compactMap(\.transaction) + candidates.compactMap(\.eventSlot)
+        try await loadRows(
+            digests + candidates.compactMap { row in row.sameGift?.gift.map { row.alias(of: $0, context.secrets) } }
+        )
+        let same = candidates.compactMap { $0.sameGift?.isOnline == false ? $0.sameGift?.gift : nil }
+        try await loadGifts(digests.compactMap { storedRows[$0]?.source?.gift } + same.map { OfflineGiftID($0) })
+        try await loadSlots(for: candidates)
         let own = candidates.compactMap(\.exportedGift)
         guard !own.isEmpty else { return }
-        let reader = try await GiftReader(of: organization, event: upload.event, in: snapshot, details: [])
-        exported = Set(try await reader.gifts(withIDs: own).filter { $0.event == upload.event }.map(\.id))
+        let reader = try await GiftReader(
+            of: organization,
+            event: upload.isPlanned ? nil : upload.event,
+            in: snapshot,
+            details: []
+        )
+        exported = Set(try await reader.gifts(withIDs: own).map(\.id))
     }
 
     private mutating func loadRows(_ digests: [DonorDigest]) async throws {
         let keys = digests.map { DonorKeys.row($0, of: upload.organization) }
         let rows = try await snapshot.optionalRecords(ImportedRow.self, at: keys)
-        for (digest, row) in zip(digests, rows) { storedRows[digest] = row }
+        for case (let digest, var row?) in zip(digests, rows) {
+            if let copies = met?[digest.short] { row.resume(upload.id, copies: copies) }
+            storedRows[digest] = row
+        }
     }
 
-    private mutating func loadGifts(_ sources: [ImportedRow.Source]) async throws {
-        let keys = sources.map { DonorKeys.gift($0.gift, of: upload.organization) }
+    private mutating func loadGifts(_ ids: [OfflineGiftID]) async throws {
+        let keys = ids.map { DonorKeys.gift($0, of: upload.organization) }
         for case let gift? in try await snapshot.optionalRecords(OfflineGift.self, at: keys) { gifts[gift.id] = gift }
     }
 
     private subscript(digest: DonorDigest) -> ImportedRow {
         get { batch.rows[digest] ?? storedRows[digest] ?? ImportedRow(upload.id) }
-        set { if newValue != self[digest] { batch.rows[digest] = newValue } }
+        set {
+            let old = self[digest]
+            guard newValue != old else { return }
+            if oldRows[digest] == nil { oldRows[digest] = old }
+            batch.rows[digest] = newValue
+        }
     }
 
-    mutating func add(_ candidate: ImportCandidate) async throws {
-        let before = upload.booked + upload.updated
+    @discardableResult
+    mutating func add(_ candidate: ImportCandidate) async throws -> Verdict {
+        let (before, added) = (upload.booked + upload.updated, batch.added.count)
+        (verdict, oldGift, isAlias) = (Verdict(), nil, false)
+        oldRows.removeAll(keepingCapacity: true)
         operations += 2
-        if candidate.exportedGift.map(exported.contains) != true {
-            if let keys = candidate.repeatableID.flatMap({ slots[$0]?.keys }) {
-                try await plan(candidate, among: keys)
-            } else {
-                try await plan(candidate)
-            }
+        if candidate.isOwnCharge || candidate.exportedGift.map(exported.contains) == true {
+            verdict = Verdict(standing: .known, gift: candidate.exportedGift)
+        } else if let keys = candidate.slots.flatMap({ slots[$0]?.keys }) {
+            try await plan(candidate, among: keys)
+        } else {
+            try await plan(candidate)
         }
         if candidate.action == .book, upload.booked + upload.updated == before { batch.upload.skipped += 1 }
+        if upload.isPlanned, oldGift != nil || isAlias {
+            recordChange(line: candidate.line, new: batch.added.dropFirst(added).first?.gift)
+        }
+        return verdict
+    }
+
+    private mutating func recordChange(line: Int, new replacement: OfflineGift?) {
+        var change = ImportChange(line: line)
+        if let old = oldGift, let gift = gifts[old.id] {
+            (change.gift, change.oldRow, change.isVoided) = (old.id, old.row, gift.isVoid && !old.isVoid)
+            change.addedRefunds = Array(gift.refunds.dropFirst(old.refunds.count))
+            (change.replacement, change.refunded) = (replacement?.id, (replacement ?? gift).refunded)
+        }
+        change.rows = oldRows.map { ImportChange.Row($0, from: $1, to: self[$0]) }.sorted {
+            $0.digest.short < $1.digest.short
+        }
+        batch.changes.append(change)
+        operations += 1
     }
 
     private mutating func plan(_ candidate: ImportCandidate) async throws {
+        var candidate = candidate
+        if let own = candidate.eventSlot, let shared = candidate.transaction {
+            // One payment may be divided among causes, which each have a file.
+            let amount = gift(in: shared, for: candidate)?.money.amount ?? candidate.payment.entry.amount
+            let isShare =
+                candidate.action == .book && amount != candidate.payment.entry.amount
+                && self[shared].source?.event != candidate.event
+            if self[own].booked > 0 || isShare { candidate.transaction = own }
+        }
         guard let key = candidate.transaction, self[key].booked > 0 else {
             return try await planByContent(candidate, as: candidate.transaction)
         }
@@ -96,15 +179,18 @@ struct BatchPlanner {
     /// - Parameter transaction: The free slot for its gift.
     private mutating func planByContent(_ candidate: ImportCandidate, as transaction: DonorDigest?) async throws {
         guard let content = candidate.contents.first(where: { self[$0].hasCopy(for: upload.id) }) else {
-            if candidate.action == .book { book(candidate, as: transaction) }
+            if !adoptSameGift(of: candidate, as: transaction), candidate.action == .book {
+                book(candidate, as: transaction)
+            }
             return
         }
+        verdict.standing = .known
         let payment = candidate.payment
         let isChanged =
             candidate.action != .book || payment.refunded + payment.disputed > 0 || !candidate.refunds.isEmpty
         // Among equal rows without ids, nothing tells which gift has changed.
         guard transaction != nil || isChanged && self[content].booked == 1,
-            var gift = try await gift(at: content, payment)
+            var gift = try await gift(at: content, payment, to: candidate.event)
         else { return self[content].meet(in: upload.id) }
         if let transaction {
             // From now on, the gift is known by its id.
@@ -118,15 +204,39 @@ struct BatchPlanner {
         update(gift, at: transaction ?? content, candidate)
     }
 
-    private mutating func gift(at row: DonorDigest, _ payment: ImportedPayment) async throws -> OfflineGift? {
-        for day in [payment.writtenDate, payment.entry.date] {
+    /// Applies the row's refunds to the gift that it has been said to be, and remembers that for later files.
+    private mutating func adoptSameGift(of candidate: ImportCandidate, as transaction: DonorDigest?) -> Bool {
+        guard let same = candidate.sameGift, let id = same.gift else { return false }
+        let offline = gifts[OfflineGiftID(id)]
+        // Its import may have been undone since the preview.
+        guard same.isOnline || offline?.isVoid == false else { return false }
+        let alias = candidate.alias(of: id, secrets)
+        self[alias].booked = 1
+        if let old = offline {
+            var gift = old
+            deduct(candidate.refunds, candidate, from: &gift)
+            if let transaction, gift.row != nil { register(gift, candidate, as: transaction) }
+            if gift != old {
+                change(gift)
+                batch.upload.updated += 1
+            }
+        }
+        isAlias = !oldRows.isEmpty
+        return true
+    }
+
+    private mutating func gift(
+        at row: DonorDigest,
+        _ payment: ImportedPayment,
+        to event: EventID
+    ) async throws -> OfflineGift? {
+        for date in [payment.writtenDate, payment.entry.date] {
+            let day = DonorKeys.gifts(to: event, of: upload.organization).appendingNewestFirst(
+                UInt64(date.daysSince1970)
+            )
             if days[day] == nil {
-                let list = DonorKeys.gifts(to: upload.event, of: upload.organization)
                 var found: [OfflineGiftID] = []
-                for try await stored in snapshot.all(
-                    OfflineGift.byEvent,
-                    under: list.appendingNewestFirst(UInt64(day.daysSince1970))
-                ) {
+                for try await stored in snapshot.all(OfflineGift.byEvent, under: day) {
                     let gift = stored.record
                     if gifts[gift.id] == nil, gift.row.flatMap({ storedRows[$0] }) != nil { gifts[gift.id] = gift }
                     found.append(gift.id)
@@ -148,15 +258,14 @@ struct BatchPlanner {
     }
 
     /// Reads the slots of each such id, until they end with a free one and have room for all of its rows.
-    private mutating func loadSlots(for candidates: [ImportCandidate], _ secrets: any SecretMaker) async throws {
-        let ids = candidates.filter(mayHaveOtherGifts).compactMap(\.repeatableID)
+    private mutating func loadSlots(for candidates: [ImportCandidate]) async throws {
+        let ids = candidates.filter(mayHaveOtherGifts).compactMap(\.slots)
         if ids.isEmpty { return }
         let counts = Dictionary(ids.map { ($0, 1) }, uniquingKeysWith: +)
         var open = counts.keys.sorted()
-        let event = upload.event
         while !open.isEmpty {
             var added: [DonorDigest] = []
-            for id in open { added += slots[id, default: TransactionSlots(id)].extend(in: event, secrets) }
+            for id in open { added += slots[id, default: TransactionSlots(id)].extend(secrets) }
             try await loadRows(added)
             open = open.filter { id in
                 let isFree = (slots[id]?.keys ?? []).map { storedRows[$0] == nil }
@@ -164,8 +273,8 @@ struct BatchPlanner {
                 return !hasRoom && isFree.count < TransactionSlots.maxCount
             }
         }
-        let sources = counts.keys.sorted().flatMap { slots[$0]?.keys ?? [] }.compactMap { storedRows[$0]?.source }
-        try await loadGifts(sources.filter { gifts[$0.gift] == nil })
+        let sources = counts.keys.sorted().flatMap { slots[$0]?.keys ?? [] }.compactMap { storedRows[$0]?.source?.gift }
+        try await loadGifts(sources.filter { gifts[$0] == nil })
     }
 
     /// Returns false if the slot is free, or if its gift has been undone or voided by an import.
@@ -204,7 +313,9 @@ struct BatchPlanner {
             return
         }
         if let index = keys.firstIndex(of: key), index > 0 {
+            // Later slots may come to need the link, so no undo removes it.
             self[keys[index - 1]].booked = 2
+            oldRows[keys[index - 1]] = nil
             operations += 1
         }
         // The preview has asked about repetitions within the file.
@@ -237,7 +348,9 @@ struct BatchPlanner {
     // MARK: Changes
 
     private mutating func book(_ candidate: ImportCandidate, as transaction: DonorDigest?) {
-        var gift = newGift(candidate.payment.entry, from: nil)
+        // In a trial, only a later row with the same id can depend on it.
+        if met != nil, candidate.slots.flatMap({ slots[$0] }) == nil { return }
+        var gift = newGift(candidate.payment.entry, from: nil, to: candidate.event)
         (gift.importID, gift.row) = (upload.id, transaction ?? candidate.contents[0])
         deduct(candidate.refunds, candidate, from: &gift)
         insert(gift, from: candidate.payment.entry.donor)
@@ -256,6 +369,7 @@ struct BatchPlanner {
             donor: candidate.donor,
             writtenDate: candidate.payment.writtenDate
         )
+        if candidate.eventSlot != nil { source.event = candidate.event }
         source.refunds = Array(refundRows(at: transaction, candidate).prefix(Self.maxRefundRows))
         self[transaction].booked = max(1, self[transaction].booked)
         self[transaction].source = source
@@ -268,37 +382,61 @@ struct BatchPlanner {
 
     /// A gift that staff have voided stays void.
     private mutating func update(_ old: OfflineGift, at key: DonorDigest, _ candidate: ImportCandidate) {
+        verdict = Verdict(standing: .known, gift: old.id.rawValue)
         guard !old.isVoid else { return }
         var gift = old
         let (payment, refunds) = (candidate.payment, refundRows(at: key, candidate))
+        let stated = (candidate.donor, payment.writtenDate, payment.entry.amount)
+        let contradicted = self[key].source.flatMap { source in
+            candidate.action == .book && (source.donor, source.writtenDate, old.money.amount) != stated ? source : nil
+        }
+        if candidate.action == .void || contradicted != nil, !mayVoid(for: candidate) { return }
         if candidate.action == .void {
             (gift.voidedAt, gift.row) = (now, nil)
             self[key].booked -= 1
-        } else if candidate.action == .book, let source = self[key].source,
-            (source.donor, source.writtenDate, old.money.amount) != (
-                candidate.donor, payment.writtenDate, payment.entry.amount
-            )
-        {
+        } else if let source = contradicted {
             (gift.voidedAt, gift.row) = (now, nil)
             let contact = source.donor == candidate.donor ? old.contact : nil
-            var replacement = newGift(payment.entry, from: contact)
+            var replacement = newGift(payment.entry, from: contact, to: old.event)
+            replacement.certifiedElsewhere = replacement.certifiedElsewhere ?? old.certifiedElsewhere
+            if replacement.terms.isPlain { replacement.terms = old.terms }
             (replacement.importID, replacement.row) = (old.importID, key)
-            if old.money == replacement.money, old.refunds.allSatisfy({ $0.date >= replacement.date }) {
-                replacement.refunds = old.refunds.map {
-                    OfflineRefund(date: $0.date, amount: $0.amount, recordedAt: now)
-                }
+            // The file repeats its own refunds, but knows nothing of those that staff have recorded.
+            let isAlike = old.money == replacement.money && old.refunds.allSatisfy { $0.date >= replacement.date }
+            for refund in old.refunds where (isAlike || refund.isByHand) && replacement.net.amount > 0 {
+                let amount = min(refund.amount, replacement.net.amount)
+                var kept = OfflineRefund(date: max(refund.date, replacement.date), amount: amount, recordedAt: now)
+                kept.isByHand = refund.isByHand
+                replacement.refunds.append(kept)
             }
             deduct(refunds, candidate, from: &replacement)
             insert(replacement, from: contact == nil ? payment.entry.donor : nil)
             register(replacement, candidate, as: key)
         } else {
             deduct(refunds, candidate, from: &gift)
+            verdict.addsRefund = gift != old
             self[key].source?.refunds = Array(refunds.prefix(Self.maxRefundRows))
             if candidate.action == .book, let donor = payment.entry.donor { batch.restated.append((gift, donor)) }
         }
         guard gift != old else { return }
         change(gift)
         batch.upload.updated += 1
+    }
+
+    /// Decides about a row that would void a gift, and books it if it is a gift of its own.
+    private mutating func mayVoid(for candidate: ImportCandidate) -> Bool {
+        guard let rules = upload.layout?.rules, rules.isPlanned else { return true }
+        if candidate.action == .book,
+            let content = candidate.contents.first(where: { self[$0].hasCopy(for: upload.id) })
+        {
+            // An earlier answer has made it one.
+            self[content].meet(in: upload.id)
+            verdict.gift = nil
+            return false
+        }
+        verdict.standing = .replacing
+        if candidate.answer == .book, candidate.action == .book { book(candidate, as: nil) }
+        return candidate.answer == .replace || candidate.answer == nil && !rules.asksFirst
     }
 
     /// Raises a gift's refunds to what the files say. They never fall, so an older export revives nothing.
@@ -324,26 +462,31 @@ struct BatchPlanner {
         )
     }
 
-    private mutating func newGift(_ entry: OfflineGiftEntry, from contact: DonorID?) -> OfflineGift {
+    private mutating func newGift(_ entry: OfflineGiftEntry, from contact: DonorID?, to event: EventID) -> OfflineGift {
         let id = OfflineGiftID(ids.removeFirst())
-        return OfflineGift(
+        var gift = OfflineGift(
             id,
             entry,
             from: contact,
-            to: upload.event,
+            to: event,
             of: upload.organization,
             in: upload.currency,
             at: now
         )
+        gift.certifiedElsewhere = upload.layout?.rules?.certifiedElsewhere
+        return gift
     }
 
     private mutating func insert(_ gift: OfflineGift, from donor: ContactDetails?) {
+        guard met == nil else { return }
         batch.added.append((gift, donor))
         operations += DonorBook.operations(for: gift, from: donor)
     }
 
     private mutating func change(_ gift: OfflineGift) {
-        (gifts[gift.id], batch.changed[gift.id]) = (gift, gift)
+        let old = gifts[gift.id] ?? gift
+        oldGift = oldGift ?? old
+        (gifts[gift.id], batch.changed[gift.id]) = (gift, (batch.changed[gift.id]?.old ?? old, gift))
         operations += Self.operationsPerChange
     }
 }

@@ -22,13 +22,15 @@ package struct CSVRows {
     static let maxRowBytes = 64 << 10
 
     private let delimiter: UInt8
+    private let encoding: LegacyEncoding
     private(set) var position: Position
     private var buffer: [UInt8] = []
     /// The index of ``position`` in the buffer.
     private var start = 0
     private(set) var isComplete = false
 
-    package init(delimiter: UInt8, at position: Position = Position()) {
+    package init(delimiter: UInt8, encoding: LegacyEncoding? = nil, at position: Position = Position()) {
+        self.encoding = encoding ?? .western
         self.delimiter = delimiter
         self.position = position
     }
@@ -79,7 +81,7 @@ package struct CSVRows {
             while index < limit, !endsCell(buffer[index]) { index += 1 }
             let rest = buffer[first..<index]
             if let quoted, quoted.contains(where: Self.endsLine), rest.contains(where: { $0 != 32 }) { return nil }
-            cells.append(SpreadsheetText.cell(quoted.map { ($0 + rest)[...] } ?? rest))
+            cells.append(SpreadsheetText.cell(quoted.map { ($0 + rest)[...] } ?? rest, encoding))
             if index == limit { return limit == buffer.count ? (cells, index) : nil }
             guard buffer[index] == delimiter else { return (cells, index) }
             index += 1

@@ -34,7 +34,7 @@ struct ColumnSurvey {
         let layout = reader.layout
         columns = layout.headers.enumerated().compactMap { index, header in
             let hint: HeaderHint =
-                switch ImportColumn.allCases.first(where: { layout.columns[$0] == index }) {
+                switch ImportColumn.allCases.first(where: { layout.columns[$0] == index && !$0.needsPlan }) {
                 case nil: HeaderHint(header)
                 case .status: .filter(.status)
                 case .refunded: .filter(.cancellation)
@@ -110,7 +110,8 @@ struct ColumnSurvey {
     private func dropMisreadColumns(_ layout: inout ImportLayout) {
         for column in columns where column.filled > 0 {
             let isFlag = !column.isNumeric || column.values.isSubset(of: ["0", "1"])
-            for use in [ImportColumn.refunded, .disputed] where layout.columns[use] == column.index && isFlag {
+            for use in [ImportColumn.refunded, .disputed, .valueReceived]
+            where layout.columns[use] == column.index && isFlag {
                 layout.columns[use] = nil
             }
             // `State` may be either.

@@ -8,7 +8,7 @@ package struct GiftImportID: Identifier {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A file of earlier gifts to one event.
+/// A file of earlier gifts to one event, and to those that its funds are assigned to.
 ///
 ///     uploading ─▶ preview ─▶ running ─▶ done ─▶ undoing ─▶ undone
 ///         └───────────┴─▶ deleted after a day
@@ -48,18 +48,25 @@ package struct GiftImport: Record, Hashable {
     package internal(set) var bookedSum: Int64 = 0
     /// The rows that earlier imports had booked.
     package internal(set) var skipped = 0
-    /// The position of the undoing in the event's list of offline gifts.
+    /// The position of the undoing in the list of offline gifts.
     var undoCursor: [UInt8]?
     /// The gifts of earlier imports that this one has corrected, refunded or voided.
     package internal(set) var updated = 0
     /// The gifts that it has booked although a gift of an earlier import has their id. Only shown, as a warning, so a
     /// release that does not know the field misreads nothing.
     package internal(set) var repeated = 0
+    /// The number of its ``ImportChange`` records.
+    package internal(set) var changeCount = 0
+    /// Whether the undoing searches the whole organization: funds and staff can put a gift into any cause.
+    var undoesInAllCauses = false
+    /// Only of a planned import.
+    var confirmedAt: Instant?
     package var unknownFields = UnknownFields()
 
     var key: DomainKey { DonorKeys.giftImport(id) }
     var linksKey: DomainKey { DomainKey(ImportLinks.number, in: Bucket(of: id)).appending(id) }
     var partCount: Int { (size + Self.partBytes - 1) / Self.partBytes }
+    package var isPlanned: Bool { layout?.rules?.isPlanned == true }
     package var isBusy: Bool { status == .running || status == .undoing }
 
     init(_ id: GiftImportID, to event: EventID, of organization: OrganizationID, in currency: Currency, at now: Instant)
@@ -91,6 +98,9 @@ package struct GiftImport: Record, Hashable {
         undoCursor = try reader.bytes(ifPresent: 17)
         updated = try reader.tally(18)
         repeated = try reader.tally(19)
+        changeCount = try reader.tally(20)
+        undoesInAllCauses = try reader.flag(ifPresent: 21) ?? false
+        confirmedAt = try reader.instant(ifPresent: 22)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -113,6 +123,9 @@ package struct GiftImport: Record, Hashable {
         writer.bytes(17, undoCursor)
         writer.tally(18, updated)
         writer.tally(19, repeated)
+        writer.tally(20, changeCount)
+        writer.flag(21, undoesInAllCauses ? true : nil)
+        writer.instant(22, confirmedAt)
     }
 }
 
@@ -124,7 +137,7 @@ extension Transaction {
 
     func save(_ links: ImportLinks, of upload: GiftImport) {
         guard upload.layout?.rules != nil else { return }
-        if links.count == 0 { delete(upload.linksKey) } else { put(links, at: upload.linksKey) }
+        if links.count == 0, links.plan.isEmpty { delete(upload.linksKey) } else { put(links, at: upload.linksKey) }
     }
 
     func discard(_ upload: GiftImport) async throws(TransactionError) {
@@ -143,7 +156,7 @@ struct ImportFile {
     init(_ upload: GiftImport, _ layout: ImportLayout, at position: CSVRows.Position, _ database: Database) {
         self.upload = upload
         self.database = database
-        rows = CSVRows(delimiter: layout.delimiter, at: position)
+        rows = CSVRows(delimiter: layout.delimiter, encoding: layout.encoding, at: position)
     }
 
     var position: CSVRows.Position { rows.position }

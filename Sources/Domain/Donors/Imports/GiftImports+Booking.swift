@@ -91,8 +91,8 @@ extension GiftImports {
                 let used = try await commit(batch, plannedFrom: stored)
                 if !batch.upload.isBusy { return }
                 if upload.status == .running { operations = Self.nextBudget(after: operations, used: used) }
-            } catch TransactionError.refused(.checkFailed, _) {
-                // Another node has booked the batch. The next one is planned anew.
+            } catch TransactionError.refused(.checkFailed, _), is ImportBatch.Overtaken {
+                // Another node has booked the batch, or staff have changed a gift. The next one is planned anew.
             } catch TransactionError.invalid where operations > 1 {
                 // The estimate was too low.
                 operations /= 2
@@ -137,10 +137,9 @@ extension GiftImports {
 
     /// Returns the number of operations in the commit.
     private func commit(_ batch: ImportBatch, plannedFrom old: Stored<GiftImport>) async throws -> Int {
-        let upload = batch.upload
-        return try await context.database.transact { txn in
-            txn.check(upload.key.bytes, .hasVersion(old.version))
-            try await batch.write(in: txn, context)
+        try await context.database.transact { txn in
+            txn.check(old.record.key.bytes, .hasVersion(old.version))
+            let upload = try await batch.write(in: txn, context)
             try await txn.save(upload, replacing: old.record)
             if !upload.isBusy { try await release(upload, in: txn) }
             return txn.operationCount
@@ -153,8 +152,8 @@ extension GiftImports {
             book.activeImport = nil
             txn.put(book, at: bookKey)
         }
-        // Updates outlast an undo, and so does their charge.
-        if upload.booked + upload.updated == 0 { try await txn.releaseStorage(at: upload.key) }
+        // Without a plan, updates outlast an undo, and so does their charge.
+        if upload.booked + upload.updated + upload.changeCount == 0 { try await txn.releaseStorage(at: upload.key) }
         guard upload.status == .done else { return }
         txn.deleteFile(of: upload)
         // Rows that another import had booked are missing once that is undone, so the file may come again.
@@ -187,7 +186,8 @@ extension GiftImports {
 private struct PendingRows {
     private(set) var position: CSVRows.Position
     private var file: ImportFile
-    private var reader: ImportCandidate.Reader
+    private var classifier: RowClassifier
+    private let reader: ImportCandidate.Reader
     private var rows: [(candidate: ImportCandidate?, end: CSVRows.Position)] = []
     /// A little more than the last batch took, because each row that is offered costs reads.
     private var wanted = GiftImports.batchRows
@@ -195,16 +195,15 @@ private struct PendingRows {
     init(_ upload: GiftImport, _ layout: ImportLayout, _ snapshot: Snapshot, _ context: DonorContext) async throws {
         position = upload.position
         file = ImportFile(upload, layout, at: position, context.database)
-        reader = ImportCandidate.Reader(
-            try await snapshot.classifier(for: upload, layout),
-            for: upload,
-            context.secrets
-        )
+        classifier = try await snapshot.classifier(for: upload, layout)
+        reader = ImportCandidate.Reader(classifier.reader, classifier.links.plan, for: upload, context.secrets)
     }
 
     /// Returns nil for each row without an effect, and nothing at the end of the file.
     mutating func peek() async throws -> [ImportCandidate?] {
-        for row in try await file.next(limit: wanted - rows.count) { rows.append((reader.read(row), row.end)) }
+        for row in try await file.next(limit: wanted - rows.count) {
+            rows.append((classifier.read(row).flatMap { reader.read(row, $0) }, row.end))
+        }
         return rows.prefix(wanted).map(\.candidate)
     }
 

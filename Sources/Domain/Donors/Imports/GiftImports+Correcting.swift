@@ -1,4 +1,5 @@
 package import DomainCore
+internal import DomainEvents
 internal import KVStore
 
 extension GiftImports {
@@ -12,8 +13,24 @@ extension GiftImports {
         /// Ticks and unticks values and rows. The others stay as they are.
         package var values: [(id: String, isIncluded: Bool)] = []
         package var lines: [(line: Int, isIncluded: Bool)] = []
+        /// Answers about single rows, and then about all other rows of a doubt that have none.
+        package var answers: [(line: Int, answer: ImportAnswer)] = []
+        package var otherAnswers: [ImportDoubt: ImportAnswer] = [:]
+        package var funds: [(id: String, event: EventID)] = []
+        package var encoding: LegacyEncoding?
+        package var certifiedElsewhere: Bool?
 
         package init() {}
+
+        /// The first member that only a planned import has.
+        fileprivate var plannedMember: String? {
+            let members = [
+                ("/answers", !answers.isEmpty), ("/otherAnswers", !otherAnswers.isEmpty), ("/funds", !funds.isEmpty),
+                ("/encoding", encoding != nil), ("/certifiedElsewhere", certifiedElsewhere != nil),
+                ("/extraColumns", extraColumns?.keys.contains(where: \.needsPlan) == true),
+            ]
+            return members.first(where: \.1)?.0
+        }
     }
 
     /// Corrects the columns, answers questions or chooses rows, and reads the file again.
@@ -28,6 +45,7 @@ extension GiftImports {
         var upload = found.record
         guard upload.status == .preview else { throw upload.illegalTransition }
         try upload.layout?.apply(correction, listed: found.record.preview.values)
+        if correction.plannedMember != nil { try await answer(correction, &upload) }
         let links = try await analyze(&upload)
         let analyzed = upload
         let committed = try await context.database.transact { txn in
@@ -41,6 +59,34 @@ extension GiftImports {
         }
         return Stored(committed.value, version: committed.timestamp)
     }
+
+    private func answer(_ correction: Correction, _ upload: inout GiftImport) async throws {
+        guard var layout = upload.layout, var rules = layout.rules else { return }
+        let snapshot = try await context.database.snapshot()
+        let questions = try await snapshot.classifier(for: upload, layout).links.plan.questions
+        let events = try await snapshot.events(correction.funds.map(\.event))
+        var errors = ValidationErrorCollector()
+        rules.answer(correction, questions, &errors)
+        for (index, (choice, event)) in zip(correction.funds, events).enumerated() {
+            guard let fund = upload.preview.forecast?.funds.first(where: { $0.id == choice.id }) else {
+                errors.add("/funds/\(index)/id", "unknown-value", "must be the id of one of the preview's funds")
+                continue
+            }
+            if event?.organizationID != upload.organization || event.map(upload.accepts) != true {
+                let rule = "must be an event of the organization that is in \(upload.currency.code) and not cancelled"
+                errors.add("/funds/\(index)/eventId", "unknown-event", rule)
+            }
+            rules.funds[fund.number] = choice.event
+        }
+        try errors.finish()
+        rules.certifiedElsewhere = correction.certifiedElsewhere ?? rules.certifiedElsewhere
+        if let encoding = correction.encoding {
+            if let old = layout.encoding { layout.headers = layout.headers.map { old.reread($0, as: encoding) } }
+            layout.encoding = encoding
+        }
+        layout.rules = rules
+        upload.layout = layout
+    }
 }
 
 extension ImportLayout {
@@ -49,6 +95,13 @@ extension ImportLayout {
         else {
             let member =
                 correction.extraColumns != nil ? "/extraColumns" : correction.values.isEmpty ? "/lines" : "/values"
+            throw DomainError.invalid(
+                member,
+                "not-available",
+                "needs a file that was uploaded after the site's upgrade"
+            )
+        }
+        if let member = correction.plannedMember, rules?.isPlanned != true {
             throw DomainError.invalid(
                 member,
                 "not-available",
@@ -81,6 +134,7 @@ extension ImportLayout {
         // What was found out about one column says nothing about another.
         if chosen[.date] != columns[.date] { dateOrder = nil }
         if chosen[.amount] != columns[.amount] { decimalMark = nil }
+        if chosen[.fund] != columns[.fund] { rules?.funds = [:] }
         // A form sends the detected columns back, perhaps before their values could be checked.
         if let extra = correction.extraColumns, extra != kept { rules?.hasChosenExtraColumns = true }
         hasChosenColumns = hasChosenColumns || correction.columns != nil
@@ -90,6 +144,38 @@ extension ImportLayout {
 
 extension ImportRules {
     private static let maxChoices = 2_000
+
+    fileprivate mutating func answer(
+        _ correction: GiftImports.Correction,
+        _ questions: [Int: ImportPlan.Question],
+        _ errors: inout ValidationErrorCollector
+    ) {
+        func rule(_ doubt: ImportDoubt) -> String {
+            "must be one of " + doubt.choices.map(\.name).joined(separator: ", ")
+        }
+        // Other choices may have ended a question, and its answer must not meet a later one.
+        let repeated = answers
+        answers = answers.filter { questions[$0.key] != nil }
+        for (index, (line, answer)) in correction.answers.enumerated() {
+            if let doubt = questions[line]?.doubt {
+                if !doubt.choices.contains(answer) {
+                    errors.add("/answers/\(index)/answer", "unknown-value", rule(doubt))
+                }
+                answers[line] = answer
+            } else if repeated[line] != answer {
+                errors.add("/answers/\(index)/line", "unknown-value", "must be the line of a row with a question")
+            }
+        }
+        for doubt in ImportDoubt.ofRows {
+            guard let answer = correction.otherAnswers[doubt] else { continue }
+            if !doubt.choices.contains(answer) {
+                errors.add("/otherAnswers/\(doubt.name)", "unknown-value", rule(doubt))
+            }
+            for question in questions.values where question.doubt == doubt && question.answer(self) == nil {
+                answers[question.line] = answer
+            }
+        }
+    }
 
     fileprivate mutating func choose(
         _ correction: GiftImports.Correction,

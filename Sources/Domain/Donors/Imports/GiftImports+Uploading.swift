@@ -80,21 +80,26 @@ extension GiftImports {
     /// Completes the layout and the preview. The caller stores the links in the same commit.
     func analyze(_ upload: inout GiftImport) async throws -> ImportLinks {
         guard let layout = upload.layout else { throw DomainError.invalid("/file", "empty", "must not be empty") }
-        let analysis = try await ImportAnalysis(layout, in: upload.currency, at: upload.createdAt) { [upload] in
+        let books = upload.isPlanned ? ImportComparison(upload, context) : nil
+        let analysis = try await ImportAnalysis(layout, in: upload.currency, at: upload.createdAt, against: books) {
+            [upload] in
             try await visit(upload, layout, $0)
         }
         (upload.layout, upload.preview) = (analysis.layout, analysis.preview)
         return analysis.links
     }
 
-    private func visit(_ upload: GiftImport, _ layout: ImportLayout, _ visit: (CSVRows.Row) throws -> Void) async throws
-    {
+    private func visit(
+        _ upload: GiftImport,
+        _ layout: ImportLayout,
+        _ visit: ([CSVRows.Row]) async throws -> Void
+    ) async throws {
         var file = ImportFile(upload, layout, at: layout.start, context.database)
         while true {
             let rows = try await file.next(limit: 2_000)
             if rows.isEmpty { return }
             try Task.checkCancellation()
-            for row in rows where !row.isBlank { try visit(row) }
+            try await visit(rows.filter { !$0.isBlank })
         }
     }
 }

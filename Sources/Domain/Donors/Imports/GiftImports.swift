@@ -28,7 +28,8 @@ package struct GiftImports: Sendable {
         guard let event else { throw DomainError.invalid("/eventId", "required", "is required") }
         let cause = try await context.eventForGifts(event, of: organization, in: snapshot)
         let zone = try await snapshot.identity(of: organization)?.profile.timeZone ?? cause.details.timeZone
-        let rules = context.database.level >= .importRules ? ImportRules(timeZone: zone) : nil
+        let level = context.database.level
+        let rules = level >= .importRules ? ImportRules(timeZone: zone, isPlanned: level >= .importPlans) : nil
         // Each batch rewrites the import together with the organization's rows.
         let id: GiftImportID = try await context.services.mint(near: Bucket(of: organization))
         var upload = GiftImport(id, to: event, of: organization, in: cause.currency, at: snapshot.timestamp.instant)
@@ -133,26 +134,30 @@ package struct GiftImports: Sendable {
 
     /// Starts booking the preview's rows. Confirming again changes nothing.
     ///
-    /// - Parameter version: The version whose preview the caller has seen, if they name one.
+    /// - Parameters:
+    ///   - seen: The version whose preview the caller has seen. With it, each ``ImportDoubt`` needs an answer.
+    ///   - certifiedElsewhere: Replaces an earlier answer.
     /// - Throws: ``DomainError`` `import-has-questions`, `import-running`, `illegal-transition`, `precondition-failed`,
     ///   `event-closed` or `balance-limit`.
     package func confirm(
         _ id: GiftImportID,
-        seen version: Timestamp? = nil,
+        seen: Timestamp? = nil,
+        certifiedElsewhere: Bool? = nil,
         by user: UserID,
         once key: RequestKey?,
         answer: (GiftImport) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        try await Requests(context.services).run(key, RequestSubject(.changedImport, id)) { txn in
+        let version = try await compareAgain(id, seen: seen, by: user)
+        return try await Requests(context.services).run(key, RequestSubject(.changedImport, id)) { txn in
             let found = try await find(id, user, txn)
             var upload = found.record
             if upload.status == .running || upload.status == .done { return answer(upload) }
-            _ = try await context.eventForGifts(upload.event, of: upload.organization, in: txn)
-            var total: Int64 = 0
-            for part in OfflineCounters.both(of: upload.event, upload.organization) {
-                total += try await txn.count(at: part.amount)
+            try Self.checkConfirmable(found, seen: version, total: await largestTotal(of: upload, txn))
+            if upload.isPlanned {
+                upload.confirmedAt = try await txn.now()
+                upload.layout?.rules?.asksFirst = version != nil
+                if let certifiedElsewhere { upload.layout?.rules?.certifiedElsewhere = certifiedElsewhere }
             }
-            try Self.checkConfirmable(found, seen: version, total: total)
             upload.duplicateOf = try await Self.duplicate(of: upload, txn)
             upload.preview.removePersonalData()
             if upload.duplicateOf != nil || upload.preview.rows + upload.preview.leftOut == 0 {
@@ -168,6 +173,38 @@ package struct GiftImports: Sendable {
             try await txn.save(upload, replacing: found.record)
             return answer(upload)
         }
+    }
+
+    /// Renews a preview if the books have changed since, and returns the version to confirm.
+    ///
+    /// - Throws: `import-has-questions` if the preview now says something else.
+    private func compareAgain(_ id: GiftImportID, seen: Timestamp?, by user: UserID) async throws -> Timestamp? {
+        guard let seen else { return nil }
+        let snapshot = try await context.database.snapshot()
+        let found = try await find(id, user, snapshot)
+        guard found.version == seen, found.record.status == .preview, var old = found.record.preview.forecast,
+            try await snapshot.bookVersion(of: found.record.organization) != old.bookVersion
+        else { return seen }
+        let renewed = try await correct(id, Correction(), by: user)
+        old.bookVersion = renewed.record.preview.forecast?.bookVersion ?? 0
+        guard renewed.record.preview.forecast == old else {
+            throw DomainError(.conflict, "import-has-questions", "Your books have changed. Check the preview again.")
+        }
+        return renewed.version
+    }
+
+    /// Returns the largest offline total among the import's causes, which must still accept gifts.
+    private func largestTotal(of upload: GiftImport, _ txn: Transaction) async throws -> Int64 {
+        var largest: Int64 = 0
+        for event in upload.causes {
+            _ = try await context.eventForGifts(event, of: upload.organization, in: txn)
+            var total: Int64 = 0
+            for part in OfflineCounters.both(of: event, upload.organization) {
+                total += try await txn.count(at: part.amount)
+            }
+            largest = max(largest, total)
+        }
+        return largest
     }
 
     @inline(never) private static func checkConfirmable(
@@ -187,24 +224,30 @@ package struct GiftImports: Sendable {
                 possible: answers
             )
         }
+        if seen != nil, let forecast = upload.preview.forecast, let doubt = forecast.openDoubts.first,
+            upload.duplicateOf == nil
+        {
+            throw DomainError(.conflict, "import-has-questions", "Answer this first: \(forecast.text(of: doubt))")
+        }
         guard total <= OfflineGift.maxTotal - upload.preview.sum else { throw DomainError.offlineTotalLimit }
     }
 
-    /// Starts deleting the gifts that an import has booked, and the contacts that only they needed. Idempotent.
+    /// Starts reversing an import's changes, and deleting its gifts and the contacts that only they needed. Idempotent.
     ///
-    /// - Throws: ``DomainError`` `illegal-transition` or `import-running`.
+    /// - Throws: ``DomainError`` `illegal-transition`, `import-running` or `import-changed-since`.
     package func undo(
         _ id: GiftImportID,
         by user: UserID,
         once key: RequestKey?,
         answer: (GiftImport) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        try await Requests(context.services).run(key, RequestSubject(.changedImport, id)) { txn in
+        try await checkReversible(giftImport(id, for: user).record)
+        return try await Requests(context.services).run(key, RequestSubject(.changedImport, id)) { txn in
             let found = try await find(id, user, txn)
             var upload = found.record
             if upload.status == .undoing || upload.status == .undone { return answer(upload) }
             guard upload.status == .done else { throw upload.illegalTransition }
-            upload.status = .undoing
+            (upload.status, upload.undoesInAllCauses) = (.undoing, txn.level >= .importPlans)
             if try await Self.earlierImport(ofSameFile: upload, txn) == id { txn.delete(DonorKeys.file(upload)) }
             let sum = Money(upload.bookedSum, upload.currency)
             try await start(upload, .importUndone, sum, count: upload.booked, by: user, txn)

@@ -25,7 +25,7 @@ extension ImportColumn {
             """
         case .currency: "valuta moeda waluta"
         case .method: "paymentmethods paymentinstrument zahlungsmethode zahlungsweise betaalmethode"
-        case .reference, .note, .status: ""
+        case .reference, .note, .status, .fund, .valueReceived, .benefit, .noTaxReceipt, .language: ""
         case .address:
             """
             streetaddress addressline1 address1 street street1 strasse strasseundhausnummer rue calle indirizzo adres \
@@ -136,6 +136,27 @@ extension ImportColumn {
             columns[.allowsContact] = columns[.allowsContact] ?? index
         }
         return columns
+    }
+
+    /// Apart from the others, because those also decide where the header is, and which columns are asked about.
+    private static let plannedHeaders: KeyValuePairs<ImportColumn, String> = [
+        .fund: """
+        fund fundname designation cause campaign campaigntitle campaignname appeal project eventname fonds projekt \
+        spendenzweck kampagne campagne projet affectation fondo campana proyecto
+        """,
+        .valueReceived: "valuereceived fairmarketvalue nondeductibleamount advantage advantageamount gegenleistung",
+        .benefit: "benefit goodsorservices advantagedescription contrepartie",
+        .noTaxReceipt: "notaxreceipt notdeductible nondeductible keinezuwendungsbestatigung sansrecufiscal",
+        .language: "language preferredlanguage donorlanguage locale sprache langue idioma",
+    ]
+
+    /// Adds the columns that only a planned import reads.
+    static func detectPlanned(in headers: [String], _ columns: inout [ImportColumn: Int]) {
+        let titles = headers.map { withoutUnits($0.searchWords).joined() }
+        for (column, known) in plannedHeaders {
+            let indexes = known.split(separator: " ").compactMap { titles.firstIndex(of: String($0)) }
+            columns[column] = indexes.first { !columns.values.contains($0) }
+        }
     }
 
     /// Whether one column of a file cannot be both.

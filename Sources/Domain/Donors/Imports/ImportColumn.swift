@@ -8,12 +8,16 @@ package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {
     case transactionId, relatedTransactionId, chequeNumber, refunded, refundDate, disputed, giftPart, debit, time,
         timeZone
     case company, donorType, houseNumber, addressLine2, town, region, postalCode, country
+    case fund, valueReceived, benefit, noTaxReceipt, language
 
     package static let basic = allCases.filter { !$0.isExtra }
     /// Only an import with ``ImportRules`` has these.
     package static let extra = allCases.filter(\.isExtra)
 
     var isExtra: Bool { rawValue > Self.status.rawValue }
+
+    /// Whether it needs ``FeatureLevel/importPlans``.
+    package var needsPlan: Bool { rawValue > Self.country.rawValue }
 
     /// The name used in the API.
     package var name: String { self == .allowsContact ? "allowContact" : "\(self)" }

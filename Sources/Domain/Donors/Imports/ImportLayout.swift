@@ -16,7 +16,7 @@ package struct ImportLayout: Record, Hashable {
     /// The first row of data.
     let start: CSVRows.Position
     /// The text of each column's header; empty texts if the file has none.
-    package let headers: [String]
+    package internal(set) var headers: [String]
     /// The index of each column that is used.
     package internal(set) var columns: [ImportColumn: Int]
     /// Whether the organizer has set the columns.
@@ -26,6 +26,8 @@ package struct ImportLayout: Record, Hashable {
     package internal(set) var decimalMark: DecimalMark?
     /// Nil if the file was uploaded below ``FeatureLevel/importRules``. Every node then reads it in the same, basic way.
     package internal(set) var rules: ImportRules?
+    /// Nil if the file begins in UTF-8, or is not planned.
+    package internal(set) var encoding: LegacyEncoding?
     package var unknownFields = UnknownFields()
 
     /// The indexes of the columns that have no effect.
@@ -61,7 +63,8 @@ package struct ImportLayout: Record, Hashable {
                 "must be a CSV file, or an .xlsx workbook without a password: save it as one of these"
             )
         }
-        let candidates = ",;\t|".utf8.compactMap { Candidate(head, isWhole: isWhole, delimiter: $0) }
+        let legacy = rules?.isPlanned == true ? LegacyEncoding(detectingIn: head) : nil
+        let candidates = ",;\t|".utf8.compactMap { Candidate(head, isWhole: isWhole, delimiter: $0, legacy) }
         guard let best = candidates.max(by: { $0.score < $1.score }), best.headers.count <= Self.maxColumns else {
             let rule = "must be a table of 2 to \(Self.maxColumns) columns, separated by commas, semicolons or tabs"
             throw DomainError.invalid("/file", "not-csv", rule)
@@ -70,7 +73,8 @@ package struct ImportLayout: Record, Hashable {
         start = best.start
         headers = best.headers.map { String($0.unicodeScalars.prefix(100)) }
         columns = rules == nil ? ImportColumn.detect(in: headers) : ImportColumn.detectAll(in: headers)
-        self.rules = rules
+        if rules?.isPlanned == true { ImportColumn.detectPlanned(in: headers, &columns) }
+        (self.rules, encoding) = (rules, legacy)
     }
 
     /// The reading of a file with one delimiter.
@@ -81,8 +85,8 @@ package struct ImportLayout: Record, Hashable {
         /// The number of known headers, and then the number of cells in rows as wide as the header.
         let score: (Int, Int)
 
-        init?(_ head: [UInt8], isWhole: Bool, delimiter: UInt8) {
-            var reader = CSVRows(delimiter: delimiter)
+        init?(_ head: [UInt8], isWhole: Bool, delimiter: UInt8, _ encoding: LegacyEncoding?) {
+            var reader = CSVRows(delimiter: delimiter, encoding: encoding)
             reader.append(head, isLast: isWhole)
             var rows: [(cells: [String], start: CSVRows.Position, end: CSVRows.Position)] = []
             while rows.count < 40 {
@@ -129,6 +133,7 @@ package struct ImportLayout: Record, Hashable {
         dateOrder = try reader.choice(ifPresent: 7)
         decimalMark = try reader.choice(ifPresent: 8)
         rules = try reader.record(ifPresent: 9)
+        encoding = try reader.choice(ifPresent: 10)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -141,5 +146,6 @@ package struct ImportLayout: Record, Hashable {
         writer.choice(7, dateOrder)
         writer.choice(8, decimalMark)
         writer.record(9, rules)
+        writer.choice(10, encoding)
     }
 }

@@ -49,6 +49,8 @@ struct ImportLinks: Record, Hashable {
         /// Of a refund: the line of its gift, and whether it takes an answer to deduct it.
         var giftLine = 0
         var isDoubtful = false
+        /// Whether only its donor and amount say that it is one. It is deducted unless an answer denies it.
+        var isPresumed = false
         /// Of a failed or returned payment: whether a gift has its id, or its donor, day and amount.
         /// Of the first gift with an id: whether a later one has it.
         var sharesID = false
@@ -65,6 +67,7 @@ struct ImportLinks: Record, Hashable {
             isDoubtful = try reader.flag(ifPresent: 5) ?? false
             sharesID = try reader.flag(ifPresent: 6) ?? false
             hasTwin = try reader.flag(ifPresent: 7) ?? false
+            isPresumed = try reader.flag(ifPresent: 8) ?? false
         }
 
         func write(to writer: inout RecordWriter) {
@@ -75,10 +78,12 @@ struct ImportLinks: Record, Hashable {
             writer.flag(5, isDoubtful ? true : nil)
             writer.flag(6, sharesID ? true : nil)
             writer.flag(7, hasTwin ? true : nil)
+            writer.flag(8, isPresumed ? true : nil)
         }
     }
 
     private var links: [Int: Link] = [:]
+    var plan = ImportPlan()
     var unknownFields = UnknownFields()
 
     init() {}
@@ -92,7 +97,11 @@ struct ImportLinks: Record, Hashable {
 
     init(from reader: inout RecordReader) throws(RecordError) {
         for link in try reader.records(1, as: Link.self) { links[link.line] = link }
+        plan = try reader.record(ifPresent: 2) ?? ImportPlan()
     }
 
-    func write(to writer: inout RecordWriter) { writer.records(1, links.values.sorted { $0.line < $1.line }) }
+    func write(to writer: inout RecordWriter) {
+        writer.records(1, links.values.sorted { $0.line < $1.line })
+        writer.record(2, plan.isEmpty ? nil : plan)
+    }
 }

@@ -26,6 +26,8 @@ package struct ImportPreview: Record, Hashable {
     package internal(set) var deducted: Int64 = 0
     /// Ordered by column, and then the most frequent first.
     package internal(set) var values: [ImportValue] = []
+    /// Nil unless the import is planned, and its amounts and dates have columns.
+    package internal(set) var forecast: ImportForecast?
     package var unknownFields = UnknownFields()
 
     init() {}
@@ -59,6 +61,8 @@ package struct ImportPreview: Record, Hashable {
     /// Removes the copies of donors' data, which deleting a contact would not reach.
     mutating func removePersonalData() {
         (samples, firstRow, values) = ([], [], [])
+        forecast?.misfit = nil
+        forecast?.funds = []
         func redacted(_ error: LineError) -> LineError {
             guard let column = error.column, ![.amount, .date, .currency, .status].contains(column) else {
                 return error
@@ -81,6 +85,7 @@ package struct ImportPreview: Record, Hashable {
         values = try reader.records(10)
         refusalCount = try reader.tally(11)
         refusals = try reader.records(12)
+        forecast = try reader.record(ifPresent: 13)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -96,6 +101,7 @@ package struct ImportPreview: Record, Hashable {
         writer.records(10, values)
         writer.tally(11, refusalCount)
         writer.records(12, refusals)
+        writer.record(13, forecast)
     }
 }
 

@@ -1,5 +1,6 @@
 internal import DomainCalendar
 internal import DomainCore
+internal import DomainNotifications
 
 /// What a row says about a payment, whether or not that is a gift.
 struct ImportedPayment {
@@ -16,6 +17,9 @@ struct ImportedPayment {
     var refundDate: CalendarDate?
     /// Whether the amount is the gift that was added to a purchase.
     var isGiftPart = false
+
+    /// The books get a Gift Aid payment from its claim.
+    var isFromHMRC: Bool { !isNegative && entry.donor?.name.utf8.starts(with: "hmrc".utf8) { $0 | 0x20 == $1 } == true }
 
     init(_ entry: OfflineGiftEntry, writtenDate: CalendarDate) {
         self.entry = entry
@@ -35,7 +39,7 @@ extension ImportRowReader {
         let part = try optionalAmount(.giftPart, cells)
         let written = try date(dateCell(.date, cells))
         let reference = [.reference, .chequeNumber, .transactionId].lazy.map { cell($0, cells) }.first { !$0.isEmpty }
-        let entry = OfflineGiftEntry(
+        var entry = OfflineGiftEntry(
             amount: part > 0 ? part : total,
             date: localDay(written, cells),
             method: Self.method(cell(.method, cells)),
@@ -43,6 +47,7 @@ extension ImportRowReader {
             reference: try text(.reference, reference ?? "", limit: OfflineGift.referenceCharacters),
             note: try text(.note, cell(.note, cells), limit: OfflineGift.noteCharacters)
         )
+        if part == 0 { entry.terms = try terms(cells) }
         var payment = ImportedPayment(entry, writtenDate: written)
         (payment.isNegative, payment.isGiftPart) = (isNegative || isDebit, part > 0)
         payment.transactionID = Self.identifier(cell(.transactionId, cells))
@@ -51,6 +56,16 @@ extension ImportRowReader {
         payment.disputed = try optionalAmount(.disputed, cells)
         if layout.columns[.refundDate] != nil { payment.refundDate = try? date(dateCell(.refundDate, cells)) }
         return payment
+    }
+
+    private func terms(_ cells: [String]) throws -> TaxTerms {
+        let value = try optionalAmount(.valueReceived, cells)
+        let benefit = filled(.benefit, cells).map { String($0.prefix(TaxTerms.benefitCharacters)) }
+        return TaxTerms(
+            benefit: value > 0 ? benefit ?? "Goods or services" : nil,
+            valueReceived: value,
+            isDeductible: filled(.noTaxReceipt, cells).map { !ImportVocabulary.yes.contains($0.searchable) } ?? true
+        )
     }
 
     // MARK: Amounts
@@ -111,6 +126,13 @@ extension ImportRowReader {
 
     private static let companyTypes = ImportVocabulary.set("organization organisation company business corporate firma")
 
+    private static let languages: [String: Language] = [
+        "en": .english, "english": .english, "englisch": .english, "anglais": .english, "ingles": .english,
+        "de": .german, "german": .german, "deutsch": .german, "allemand": .german, "aleman": .german,
+        "es": .spanish, "spanish": .spanish, "spanisch": .spanish, "espagnol": .spanish, "espanol": .spanish,
+        "fr": .french, "french": .french, "franzosisch": .french, "francais": .french, "frances": .french,
+    ]
+
     private func filled(_ column: ImportColumn, _ cells: [String]) -> String? {
         let text = cell(column, cells)
         return text.isEmpty || Self.blanks.contains(text.lowercased()) ? nil : text
@@ -142,17 +164,22 @@ extension ImportRowReader {
             details.lastName = try text(.lastName, last, limit: ContactDetails.nameCharacters)
         }
         details.consent = filled(.allowsContact, cells).map { ImportVocabulary.yes.contains($0.searchable) }
+        details.language = filled(.language, cells)?.searchWords.first.flatMap { Self.languages[$0] }
         return details
     }
 
     /// A country alone is no address, and must not replace one.
     private func postalAddress(_ cells: [String]) -> String {
         guard [.address, .town, .postalCode].contains(where: { filled($0, cells) != nil }) else { return "" }
-        let lines: [[ImportColumn]] =
-            hasContinentalAddresses
-            ? [[.address, .houseNumber], [.addressLine2], [.postalCode, .town], [.region], [.country]]
-            : [[.houseNumber, .address], [.addressLine2], [.town, .region, .postalCode], [.country]]
-        return lines.map { $0.compactMap { filled($0, cells) }.joined(separator: " ") }.filter { !$0.isEmpty }
-            .joined(separator: "\n")
+        let address = PostalAddress(
+            street: filled(.address, cells),
+            houseNumber: filled(.houseNumber, cells),
+            secondLine: filled(.addressLine2, cells),
+            town: filled(.town, cells),
+            postalCode: filled(.postalCode, cells),
+            region: filled(.region, cells),
+            country: filled(.country, cells)
+        )
+        return address.text(home: hasContinentalAddresses ? "DE" : "US")
     }
 }

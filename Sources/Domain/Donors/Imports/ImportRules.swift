@@ -21,9 +21,19 @@ package struct ImportRules: Record, Hashable {
     var hasChosenExtraColumns = false
     /// Whether every date is a spreadsheet's serial number. A single number among dates is more likely a slip.
     var hasSerialDates = false
+    /// Whether it was uploaded at ``FeatureLevel/importPlans``. Only then can the members below be set.
+    package private(set) var isPlanned = false
+    /// By line.
+    var answers: [Int: ImportAnswer] = [:]
+    /// By ``ImportForecast/Fund/number``. Other rows go to the import's own cause.
+    var funds: [UInt64: EventID] = [:]
+    /// Set by a confirmation on the pages: only an answer lets a row void a gift.
+    var asksFirst = false
+    /// Whether the gifts got tax receipts, or were claimed for Gift Aid, elsewhere. Nil if nobody has said.
+    package internal(set) var certifiedElsewhere: Bool?
     package var unknownFields = UnknownFields()
 
-    init(timeZone: String?) { self.timeZone = timeZone }
+    init(timeZone: String?, isPlanned: Bool = false) { (self.timeZone, self.isPlanned) = (timeZone, isPlanned) }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         filters = try reader.records(1)
@@ -34,6 +44,13 @@ package struct ImportRules: Record, Hashable {
         hasNegativeAmounts = try reader.flag(6)
         hasChosenExtraColumns = try reader.flag(7)
         hasSerialDates = try reader.flag(ifPresent: 8) ?? false
+        isPlanned = try reader.flag(ifPresent: 9) ?? false
+        for number in try reader.numbers(10) { answers[Int(number >> 4)] = ImportAnswer(rawValue: number & 15) }
+        for (fund, event) in zip(try reader.numbers(11), try reader.records(12, as: DonorReference.self)) {
+            funds[fund] = EventID(event.id)
+        }
+        asksFirst = try reader.flag(ifPresent: 13) ?? false
+        certifiedElsewhere = try reader.flag(ifPresent: 14)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -45,6 +62,13 @@ package struct ImportRules: Record, Hashable {
         writer.flag(6, hasNegativeAmounts)
         writer.flag(7, hasChosenExtraColumns)
         writer.flag(8, hasSerialDates ? true : nil)
+        writer.flag(9, isPlanned ? true : nil)
+        writer.numbers(10, answers.map { UInt64($0) << 4 | $1.rawValue }.sorted())
+        let chosen = funds.sorted { $0.key < $1.key }
+        writer.numbers(11, chosen.map(\.key))
+        writer.records(12, chosen.map { DonorReference($0.value) })
+        writer.flag(13, asksFirst ? true : nil)
+        writer.flag(14, certifiedElsewhere)
     }
 }
 

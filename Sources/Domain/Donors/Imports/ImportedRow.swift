@@ -5,6 +5,8 @@ internal import DomainCore
 ///
 /// A file books its n-th copy of a row only if fewer than n are booked. So two equal gifts in one file are two gifts,
 /// while a file that was corrected, extended or saved in another way adds only what is new.
+///
+/// A row that the organizer has said is some other gift has the key ``ImportCandidate/alias(of:_:)``.
 struct ImportedRow: Record, Hashable {
     /// What the last file said about a transaction. The gift cannot tell, because staff may have changed its donor.
     struct Source: Record, Hashable {
@@ -13,6 +15,8 @@ struct ImportedRow: Record, Hashable {
         var writtenDate: CalendarDate
         /// The refund rows of all files.
         var refunds: [ImportLinks.Refund] = []
+        /// Only for a gateway's id. Staff may have moved the gift since.
+        var event: EventID?
         var unknownFields = UnknownFields()
 
         init(gift: OfflineGiftID, donor: DonorDigest, writtenDate: CalendarDate) {
@@ -26,6 +30,7 @@ struct ImportedRow: Record, Hashable {
             donor = DonorDigest(bytes: try reader.bytes(2))
             writtenDate = try reader.day(3)
             refunds = try reader.records(4)
+            event = try reader.id(ifPresent: 5)
         }
 
         func write(to writer: inout RecordWriter) {
@@ -33,6 +38,7 @@ struct ImportedRow: Record, Hashable {
             writer.bytes(2, donor.bytes)
             writer.text(3, writtenDate.description)
             writer.records(4, refunds)
+            writer.id(5, event)
         }
     }
 
@@ -48,14 +54,20 @@ struct ImportedRow: Record, Hashable {
     init(_ id: GiftImportID) { lastImport = id }
 
     /// Whether a copy is booked that the import has not met yet.
-    func hasCopy(for id: GiftImportID) -> Bool { booked > (lastImport == id ? seen : 0) }
+    func hasCopy(for id: GiftImportID) -> Bool { booked > copies(metBy: id) }
 
     /// Whether the import has created or met the row.
     func isClaimed(by id: GiftImportID) -> Bool { lastImport == id }
 
+    /// The copies that the import has met.
+    func copies(metBy id: GiftImportID) -> Int { lastImport == id ? seen : 0 }
+
+    /// Continues a trial, which stores nothing.
+    mutating func resume(_ id: GiftImportID, copies: Int) { (seen, lastImport) = (copies, id) }
+
     /// Counts a copy, as booked if it is new.
     mutating func meet(in id: GiftImportID) {
-        (seen, lastImport) = (lastImport == id ? seen + 1 : 1, id)
+        (seen, lastImport) = (copies(metBy: id) + 1, id)
         booked = max(booked, seen)
     }
 

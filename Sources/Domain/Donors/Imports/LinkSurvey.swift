@@ -54,7 +54,7 @@ struct LinkSurvey {
     /// - Throws: `invalid` if there are too many links.
     mutating func conclude(_ rules: ImportRules) throws -> ImportLinks {
         try linkRepetitions()
-        try linkRefunds(deductsDoubtful: rules.choices[ImportFilter.Value.possibleRefund.id] == true)
+        try linkRefunds(rules)
         return links
     }
 
@@ -85,7 +85,8 @@ struct LinkSurvey {
         }
     }
 
-    private mutating func linkRefunds(deductsDoubtful: Bool) throws {
+    private mutating func linkRefunds(_ rules: ImportRules) throws {
+        let deductsDoubtful = rules.choices[ImportFilter.Value.possibleRefund.id] == true
         let wanted = Set(refunds.flatMap { [$0.relatedID, $0.row.id, $0.row.donor] }).subtracting([0])
         var indexes: [UInt64: [Int]] = [:]
         for (index, payment) in payments.enumerated() where payment.role != .unpaid {
@@ -105,7 +106,10 @@ struct LinkSurvey {
                 row.role == .outgoing && gift.role == .gift && (refund.hasUnknownValue || gift.amount != row.amount)
             links[row.line].giftLine = gift.line
             links[row.line].isDoubtful = isDoubtful
-            if !isDoubtful || deductsDoubtful {
+            let isPresumed =
+                rules.isPlanned && row.role == .outgoing && gift.role == .gift && named == nil && !isDoubtful
+            links[row.line].isPresumed = isPresumed
+            if isPresumed ? rules.answers[row.line] != .skip : !isDoubtful || deductsDoubtful {
                 payments[index].remaining -= row.amount
                 links[gift.line].refunds.append(refund.refund)
             }

@@ -45,7 +45,7 @@ struct RowClassifier {
     }
 
     let reader: ImportRowReader
-    private let links: ImportLinks
+    let links: ImportLinks
     /// For each filter, the values of the first distinct cells.
     private var cache: [[String: ImportFilter.Value?]]
 
@@ -163,6 +163,10 @@ struct RowClassifier {
             reading.role = .other
             return "You have unticked this row."
         }
+        if reading.payment?.isFromHMRC == true, rules.answers[reading.line] == .skip {
+            reading.role = .other
+            return "It is a payment of Gift Aid."
+        }
         // A failed refund says nothing about its gift, and a negative row that is "refunded" is the refund.
         let isRefund = meanings.contains(.refund) || isNegative && meanings.contains(.returned)
         for (meaning, role) in [(ValueMeaning.other, Role.other), (.unpaid, .unpaid), (.returned, .returned)] {
@@ -211,6 +215,7 @@ struct RowClassifier {
             guard let isRefund = rules.choices[ImportFilter.Value.possibleRefund.id] else { return .undecided }
             if !isRefund { return .leftOut("The money went out.") }
         }
+        if reading.link.isPresumed, rules.answers[reading.line] == .skip { return .leftOut("The money went out.") }
         if reading.link.giftLine > 0 {
             return .leftOut("It is deducted from line \(reading.link.giftLine), as a refund.")
         }

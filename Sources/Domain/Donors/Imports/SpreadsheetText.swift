@@ -1,7 +1,7 @@
 /// Converts a file to an ASCII-compatible encoding as it arrives, and decodes its cells.
 ///
 /// UTF-16 is recognized by its byte order mark or its zero bytes, and becomes UTF-8. Other files are kept as they are: a
-/// cell that is not valid UTF-8 is read as Windows-1252, which also suits files that were joined from several.
+/// cell that is not valid UTF-8 is read in a ``LegacyEncoding``, which also suits files that were joined from several.
 package struct SpreadsheetText {
     private enum Encoding {
         case undecided, bytes
@@ -51,11 +51,8 @@ package struct SpreadsheetText {
             ? .utf16(isBigEndian: even > odd) : .bytes
     }
 
-    /// The characters of Windows-1252 for 0x80 to 0x9F. The others are those of Unicode.
-    private static let windows1252 = Array("€ ‚ƒ„…†‡ˆ‰Š‹Œ Ž  ‘’“”•–—˜™š›œ žŸ".unicodeScalars)
-
     /// Decodes a cell as one line, with single spaces between its words and without a spreadsheet's escapes.
-    static func cell(_ bytes: ArraySlice<UInt8>) -> String {
+    static func cell(_ bytes: ArraySlice<UInt8>, _ encoding: LegacyEncoding = .western) -> String {
         if bytes.isEmpty { return "" }
         var bytes = bytes
         if bytes.count > 2, bytes.starts(with: "=\"".utf8), bytes.last == UInt8(ascii: "\"") {
@@ -72,7 +69,7 @@ package struct SpreadsheetText {
         if isPlain, last != 32 { return String(decoding: bytes, as: UTF8.self) }
         let scalars: [Unicode.Scalar] =
             String(validating: bytes, as: UTF8.self).map { Array($0.unicodeScalars) }
-            ?? bytes.map { (0x80...0x9F).contains($0) ? windows1252[Int($0) - 0x80] : Unicode.Scalar($0) }
+            ?? bytes.map(encoding.character)
         let words = scalars.filter { ![0x200B, 0x200E, 0x200F, 0xFEFF].contains($0.value) }
             .split { $0.properties.isWhitespace || $0.properties.generalCategory == .control }
         return String(String.UnicodeScalarView(words.joined(separator: [" "])))

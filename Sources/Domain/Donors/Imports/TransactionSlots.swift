@@ -16,22 +16,36 @@ struct TransactionSlots {
     /// An id with more gifts is no id. Its further rows are recognized by their position or their content.
     static let maxCount = 512
 
-    let id: String
+    struct Name: Hashable, Comparable {
+        let id: String
+        let event: EventID
+
+        static func < (a: Name, b: Name) -> Bool { (a.id, a.event) < (b.id, b.event) }
+    }
+
+    let name: Name
     /// The slots from 0 that have been read.
     private(set) var keys: [DonorDigest] = []
 
-    init(_ id: String) { self.id = id }
+    init(_ name: Name) { self.name = name }
 
-    static func key(_ index: Int, of id: String, in event: EventID, _ secrets: any SecretMaker) -> DonorDigest {
-        secrets.donorDigest(of: Array("id \(event) \(index) \(id)".utf8))
+    /// - Parameter event: Nil for a gateway's id, which identifies a gift in the whole organization.
+    static func key(_ index: Int, of id: String, in event: EventID?, _ secrets: any SecretMaker) -> DonorDigest {
+        secrets.donorDigest(of: Array("id \(event?.description ?? "-") \(index) \(id)".utf8))
     }
 
     /// Doubles the keys, and returns the new ones.
-    mutating func extend(in event: EventID, _ secrets: any SecretMaker) -> [DonorDigest] {
+    mutating func extend(_ secrets: any SecretMaker) -> [DonorDigest] {
         let indexes = keys.count..<min(max(4, 2 * keys.count), Self.maxCount)
-        let added = indexes.map { Self.key($0, of: id, in: event, secrets) }
+        let added = indexes.map { Self.key($0, of: name.id, in: name.event, secrets) }
         keys += added
         return added
+    }
+
+    /// Whether a gateway's id and a reference name two payments. At Stripe, one payment has ids of several kinds.
+    static func areDistinct(_ id: String, _ reference: String) -> Bool {
+        let isStripe = id.contains("_") && reference.contains("_")
+        return isFromGateway(reference) && (!isStripe || id.prefix(3) == reference.prefix(3))
     }
 
     /// Whether an id has the form of a payment at Stripe or PayPal, which never repeats.

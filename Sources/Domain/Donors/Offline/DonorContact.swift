@@ -59,13 +59,21 @@ extension DonorRecord {
 struct ContactBook: Record {
     /// The import that is being booked or undone. There is at most one, which ``ImportedRow`` relies on.
     var activeImport: GiftImportID?
+    /// The first day of the organization's books. It is stored here because every writer of gifts reads this record.
+    var firstDay: CalendarDate?
     var unknownFields = UnknownFields()
 
     init() {}
 
-    init(from reader: inout RecordReader) throws(RecordError) { activeImport = try reader.id(ifPresent: 1) }
+    init(from reader: inout RecordReader) throws(RecordError) {
+        activeImport = try reader.id(ifPresent: 1)
+        firstDay = try reader.text(ifPresent: 5).flatMap { CalendarDate($0) }
+    }
 
-    func write(to writer: inout RecordWriter) { writer.id(1, activeImport) }
+    func write(to writer: inout RecordWriter) {
+        writer.id(1, activeImport)
+        writer.text(5, firstDay?.description)
+    }
 }
 
 extension Transaction {

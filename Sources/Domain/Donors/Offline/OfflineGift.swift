@@ -34,7 +34,7 @@ package struct OfflineGift: Record, Hashable {
 
     package let id: OfflineGiftID
     package let organization: OrganizationID
-    package let event: EventID
+    package internal(set) var event: EventID
     package let money: Money
     /// The day on which the organization received it; 1970 at the earliest.
     package let date: CalendarDate
@@ -47,16 +47,23 @@ package struct OfflineGift: Record, Hashable {
     package let recordedAt: Instant
     package internal(set) var voidedAt: Instant?
     package internal(set) var importID: GiftImportID?
+    /// Whether it got a tax receipt, or was claimed for Gift Aid, before its import. Nil if nobody has said.
+    package internal(set) var certifiedElsewhere: Bool?
     /// The key of its ``ImportedRow``.
     var row: DonorDigest?
     package internal(set) var refunds: [OfflineRefund]
     /// Whether the cause's public pages may show the donor's name.
     package internal(set) var showsName: Bool
+    package internal(set) var terms: TaxTerms
     /// Whether the stored ``OfflineSums`` include it.
     var isSummed = false
+    /// The first day of the books, if the gift is older. It and its refunds before that day are not in the books.
+    package internal(set) var historyBefore: CalendarDate?
     package var unknownFields = UnknownFields()
 
+    package var mayBeCertifiedElsewhere: Bool { importID != nil && certifiedElsewhere != false }
     package var isVoid: Bool { voidedAt != nil }
+    package var isHistory: Bool { historyBefore != nil }
     /// In minor units.
     package var refunded: Int64 { refunds.reduce(0) { $0 + $1.amount } }
     /// What the organization has kept.
@@ -83,6 +90,7 @@ package struct OfflineGift: Record, Hashable {
         recordedAt = now
         refunds = entry.refunds
         showsName = entry.showsName
+        terms = entry.terms
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
@@ -102,6 +110,9 @@ package struct OfflineGift: Record, Hashable {
         refunds = try reader.records(14)
         showsName = try reader.flag(ifPresent: 15) ?? false
         isSummed = try reader.flag(ifPresent: 16) ?? false
+        historyBefore = try reader.text(ifPresent: 17).flatMap { CalendarDate($0) }
+        terms = try reader.record(ifPresent: 20) ?? .plain
+        certifiedElsewhere = try reader.flag(ifPresent: 21)
         guard date.year >= 1970 else { throw RecordError("field 5 is before 1970") }
     }
 
@@ -122,6 +133,9 @@ package struct OfflineGift: Record, Hashable {
         writer.records(14, refunds)
         writer.flag(15, showsName ? true : nil)
         writer.flag(16, isSummed ? true : nil)
+        writer.text(17, historyBefore?.description)
+        writer.record(20, terms.isPlain ? nil : terms)
+        writer.flag(21, certifiedElsewhere)
     }
 }
 
@@ -138,6 +152,8 @@ package struct OfflineGiftEntry: Hashable, Sendable {
     /// These two need feature level 4.
     package var refunds: [OfflineRefund] = []
     package var showsName = false
+    /// Others than the plain ones need feature level 5.
+    package var terms = TaxTerms.plain
 
     package init(
         amount: Int64,
@@ -170,6 +186,7 @@ package struct OfflineGiftEntry: Hashable, Sendable {
         if !Self.isPlausible(date, at: now) { errors.add("/date", "out-of-range", Self.dateRule) }
         if let reference { errors.check("/reference", reference, characters: 1...OfflineGift.referenceCharacters) }
         if let note { errors.check("/note", note, characters: 1...OfflineGift.noteCharacters, lines: true) }
+        terms.validate(&errors)
         donor?.validate(under: "/donor", &errors)
         try errors.finish()
     }

@@ -2,6 +2,7 @@ internal import DomainAccounts
 package import DomainCore
 package import DomainEvents
 internal import DomainNotifications
+internal import DomainPayments
 package import KVStore
 
 /// Records and voids offline gifts.
@@ -56,6 +57,7 @@ package struct OfflineGifts: Sendable {
         try await context.authorize(user, for: organization, in: txn)
         let now = try await txn.now()
         try draft.entry.validate(at: now)
+        if !draft.entry.terms.isPlain, txn.level < .taxFacts { throw DomainError.upgradeNotFinished }
         let event = try await context.eventForGifts(draft.event, of: organization, in: txn)
         let book = try await DonorBook(of: organization, in: txn, context)
         try book.requireStorable(draft.entry.donor)
@@ -66,10 +68,11 @@ package struct OfflineGifts: Sendable {
             if donor.kind != .contact { try await book.prepare([donor]) }
         }
         var donor = draft.contact
-        if let giver = draft.giver, let name = draft.entry.donor?.name, book.storesRecords {
-            donor = try await book.reader.record(of: giver, named: name)
+        if let giver = draft.giver, let stated = draft.entry.donor, book.storesRecords {
+            donor = try await book.reader.record(of: giver, named: stated.name)
             txn.requireNotErased(giver)
             try await book.enroll([donor].compactMap(\.self))
+            if let donor, book[donor]?.isNameless == false { book[donor]?.learn(stated, at: now) }
         }
         let new = OfflineGift(
             id,
@@ -115,6 +118,35 @@ package struct OfflineGifts: Sendable {
             try await conclude(.offlineGiftVoided, gift, by: user, txn)
             return answer(gift)
         }
+    }
+
+    /// Corrects how much of a gift is deductible. Its receipt is replaced, and its statement cancelled. Idempotent.
+    ///
+    /// - Throws: ``DomainError`` `not-found`, `invalid`, `upgrade-not-finished`, or `not-paid` for a void gift.
+    package func setTerms(
+        _ terms: TaxTerms,
+        of id: OfflineGiftID,
+        in organization: OrganizationID,
+        by user: UserID
+    ) async throws -> OfflineGift {
+        var errors = ValidationErrorCollector()
+        terms.validate(&errors)
+        try errors.finish()
+        return try await context.database.transact { txn in
+            try await context.authorize(user, for: organization, in: txn)
+            guard txn.level >= .taxFacts else { throw DomainError.upgradeNotFinished }
+            let key = DonorKeys.gift(id, of: organization)
+            guard let old = try await txn.record(OfflineGift.self, at: key)?.record else { throw DomainError.notFound }
+            if old.terms == terms { return old }
+            if old.isVoid { throw DomainError(.conflict, "not-paid", "A void gift cannot be changed.") }
+            let book = try await DonorBook(of: organization, in: txn, context)
+            guard let gift = try await book.update(ids: [id], { $0.terms = terms }).first else {
+                throw DomainError.notFound
+            }
+            try await book.save()
+            try await conclude(.taxTermsChanged, gift, by: user, txn)
+            return gift
+        }.value
     }
 
     package func gift(
@@ -198,6 +230,13 @@ extension DonorContext {
         }
         return event
     }
+}
+
+extension ActivityAction {
+    fileprivate static let taxTermsChanged = ActivityAction(
+        "tax-terms-changed",
+        "changed the deductible part of a gift"
+    )
 }
 
 extension DomainError {

@@ -1,7 +1,7 @@
 internal import DomainAccounts
 package import DomainCore
 internal import DomainEvents
-package import DomainNotifications
+internal import DomainNotifications
 package import KVStore
 
 /// Mails the receipt of an offline gift to its contact.
@@ -50,7 +50,7 @@ struct OfflineReceiptJob: Job {
                 notice: Notices.offlineGiftReceipt,
                 subject: NoticeSubject("offline-gift", job.gift.rawValue),
                 facts: facts,
-                language: try await run.snapshot.language(ofUser: receipt.event.owner),
+                language: try await run.snapshot.language(of: donor, in: job.organization),
                 isOptional: false,
                 cause: .reserved,
                 tracking: job.recipient == nil ? donor.mailTracking : nil
@@ -72,11 +72,5 @@ extension Snapshot {
         of organization: OrganizationID
     ) async throws -> [OfflineGift?] {
         try await optionalRecords(at: ids.map { DonorKeys.gift($0, of: organization) })
-    }
-
-    /// Contacts have no language of their own, so their mails use that of an organizer.
-    package func language(ofUser user: UserID) async throws -> Language {
-        try await noticePreferences(of: user)?.language
-            ?? .english
     }
 }

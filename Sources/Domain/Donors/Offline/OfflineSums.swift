@@ -28,6 +28,8 @@ package enum OfflineSums {
         package let date: CalendarDate
         package let method: OfflineGift.Method
         package let isRefund: Bool
+        /// Whether it is from before the first day of the books.
+        package let isHistory: Bool
         package let count: Int64
         /// Negative for refunds.
         package let money: Money
@@ -64,7 +66,8 @@ package enum OfflineSums {
 
     private static func sums(_ sums: DailySums) throws -> [Sum] {
         try sums.rows.map { row in
-            guard let event = row.event, let method = OfflineGift.Method(rawValue: UInt64(row.category / 2)) else {
+            let method = OfflineGift.Method(rawValue: UInt64(row.category % DailySums.history / 2))
+            guard let event = row.event, let method else {
                 throw RecordError("a sum of offline gifts has no event or an unknown method")
             }
             return Sum(
@@ -72,6 +75,7 @@ package enum OfflineSums {
                 date: CalendarDate(daysSince1970: row.day),
                 method: method,
                 isRefund: row.category % 2 == 1,
+                isHistory: row.category >= DailySums.history,
                 count: row.count,
                 money: Money(row.amount, row.currency)
             )
@@ -141,17 +145,21 @@ package enum OfflineSums {
 }
 
 extension DailySums {
-    /// The category is twice the method, plus one for a refund.
+    fileprivate static let history: UInt16 = 32
+
+    /// The category is twice the method, plus one for a refund, plus ``history`` before the first day of the books.
     mutating func add(_ gift: OfflineGift, sign: Int64) {
         if gift.isVoid { return }
-        let category = 2 * UInt16(gift.method.rawValue)
-        add(gift.money, to: gift.event, on: gift.date, as: category, sign: sign)
+        func category(on day: CalendarDate) -> UInt16 {
+            2 * UInt16(gift.method.rawValue) + (gift.isBooked(on: day) ? 0 : Self.history)
+        }
+        add(gift.money, to: gift.event, on: gift.date, as: category(on: gift.date), sign: sign)
         for refund in gift.refunds {
             add(
                 Money(-refund.amount, gift.money.currency),
                 to: gift.event,
                 on: refund.date,
-                as: category + 1,
+                as: category(on: refund.date) + 1,
                 sign: sign
             )
         }

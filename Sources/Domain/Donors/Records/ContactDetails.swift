@@ -1,5 +1,6 @@
 internal import DomainAccounts
 internal import DomainCore
+package import DomainNotifications
 
 /// What an organization knows about a donor.
 package struct ContactDetails: Hashable, Sendable {
@@ -16,6 +17,8 @@ package struct ContactDetails: Hashable, Sendable {
     package var isCompany = false
     /// Whether the donor wants messages from the organization, or nil if they have not said.
     package var consent: Bool?
+    /// The language of their mails and statements, if staff have recorded one.
+    package var language: Language?
 
     /// Setting it to false withdraws a consent, and otherwise states nothing, like an empty tick box.
     package var allowsContact: Bool {
@@ -32,6 +35,14 @@ package struct ContactDetails: Hashable, Sendable {
 
     /// The folded mail address and name. The address alone does not identify a donor: a couple may share one.
     var identity: String { "\(email.map { FoldedAddress($0).text } ?? "")\n\(name.foldedWords)" }
+
+    /// Sources order the parts of one address differently.
+    var addressWords: [Substring]? { address?.foldedWords.split(separator: " ").sorted() }
+
+    var personName: PersonName {
+        guard let firstName, let lastName, !isCompany else { return PersonName(name) }
+        return PersonName(first: firstName, last: lastName)
+    }
 
     func identity(_ secrets: any SecretMaker) -> DonorDigest { secrets.donorDigest(of: Array(identity.utf8)) }
 

@@ -30,6 +30,7 @@ package struct Donor: Sendable {
         for record in records.dropFirst() {
             let other = record.details
             details.email = details.email ?? other.email
+            details.language = details.language ?? other.language
             if record.isAddressUnconfirmed, record.id != oldest { continue }
             details.address = details.address ?? other.address
             if details.firstName == nil, details.lastName == nil, other.name.foldedWords == details.name.foldedWords {

@@ -48,10 +48,10 @@ extension DonorBook {
     func contact(matching details: ContactDetails) -> DonorID? {
         let known = (candidates[details.identity] ?? []).compactMap { self[$0] }.filter { $0.kind == .contact }
         guard storesRecords, details.email == nil else { return known.first?.id }
-        let address = details.address?.foldedWords
-        if let same = known.first(where: { $0.details.address?.foldedWords == address }) { return same.id }
+        let address = details.addressWords
+        if let same = known.first(where: { $0.details.addressWords == address }) { return same.id }
         guard Set(known.map(\.root)).count == 1, let donor = reader.donor(known[0].id) else { return nil }
-        return address == nil || donor.details.address?.foldedWords ?? address == address ? known[0].id : nil
+        return address == nil || donor.details.addressWords ?? address == address ? known[0].id : nil
     }
 
     func createContact(_ id: DonorID, _ details: ContactDetails, statedAt time: Instant) {

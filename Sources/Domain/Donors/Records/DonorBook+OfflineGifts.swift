@@ -18,8 +18,10 @@ extension DonorBook {
         try await loadCandidates(for: named)
         try await reader.load(entries.compactMap(\.gift.contact))
         var ids = (named.isEmpty ? [] : try await context?.services.ids.mint(named.count) ?? []).sorted()[...]
+        let firstDay = try await txn.firstDayOfBooks(of: organization)
         return entries.map { entry in
             var gift = entry.gift
+            gift.observe(firstDay: firstDay)
             if let details = entry.donor {
                 // A file says what was true on the gift's day. A form says what is true now.
                 let time =

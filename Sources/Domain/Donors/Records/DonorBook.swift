@@ -73,8 +73,9 @@ final class DonorBook {
         }
     }
 
-    /// Refuses details that the format of feature level 3 would lose.
+    /// Refuses details that the format of an earlier feature level would lose.
     func requireStorable(_ details: ContactDetails?) throws {
+        if details?.language != nil, txn.level < .donorLanguages { throw DomainError.upgradeNotFinished }
         guard !storesRecords, let details else { return }
         if details.firstName != nil || details.lastName != nil || details.isCompany {
             throw DomainError.upgradeNotFinished
@@ -136,7 +137,9 @@ final class DonorBook {
             }
         }
         // An import is checked against the limit before it starts, and must not fail halfway.
-        let isLimited = gifts.contains { $0.old == nil && $0.new?.importID == nil }
+        let isLimited = gifts.contains { old, new in
+            old.map { $0.event != new?.event ?? $0.event } ?? (new?.importID == nil)
+        }
         let isColocated = txn.level >= .colocatedGifts
         for (event, total) in totals.sorted(by: { $0.key < $1.key }) {
             let counters = OfflineCounters(of: event, in: isColocated ? organization : nil)

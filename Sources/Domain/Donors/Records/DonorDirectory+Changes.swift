@@ -29,6 +29,9 @@ extension DonorDirectory {
             if details.address == nil, donor.details.address != nil {
                 for record in donor.records { book[record.id]?.details.address = nil }
             }
+            if details.language == nil, donor.details.language != nil {
+                for record in donor.records { book[record.id]?.details.language = nil }
+            }
             if isRenamed { book.join(donor.id) }
             if let joined = book.reader.donor(id), joined.records.count > donor.records.count {
                 book.regroupedDonors = joined.records.map(\.id)

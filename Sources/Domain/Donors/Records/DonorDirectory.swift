@@ -4,7 +4,7 @@ package import DomainDonations
 internal import DomainEvents
 internal import DomainNotifications
 package import DomainRecurringGifts
-internal import KVStore
+package import KVStore
 
 /// Everything that staff see about one donor, except the list of gifts.
 package struct DonorProfile: Sendable {
@@ -49,7 +49,7 @@ package struct DonorDirectory: Sendable {
     }
 
     /// Staff can type any address, so its bounce is shown only once a mail of their own has met it.
-    private func isBounced(_ donor: Donor, _ snapshot: Snapshot) async throws -> Bool {
+    package func isBounced(_ donor: Donor, _ snapshot: Snapshot) async throws -> Bool {
         guard let address = donor.details.email else { return false }
         for user in donor.records.compactMap(\.user) {
             if try await snapshot.noticePreferences(of: user)?.isBounced(address) == true { return true }

@@ -33,7 +33,7 @@ struct DonorShare: Sendable {
     let leg: Donation.Leg
 
     var donation: Donation { stored.record }
-    var givenAt: Instant { donation.made ?? stored.version.instant }
+    var givenAt: Instant { stored.paidAt }
     var nameHash: UInt64 { (donation.guest?.name ?? "").foldedWords.donorHash }
 
     /// Returns nil if the donation is anonymous or not paid.
@@ -52,7 +52,8 @@ extension DonorRecord {
     /// Takes over what the donor stated with a donation. Idempotent.
     ///
     /// Somebody who has only typed the address of an earlier donor changes neither their consent nor their postal
-    /// address. A recurring gift repeats an old statement, so it replaces nothing.
+    /// address. A recurring gift repeats an old statement, so it replaces nothing. A company's address is not the
+    /// payer's own.
     mutating func learn(_ share: DonorShare, isEmailConfirmed: Bool) {
         let (donation, time) = (share.donation, share.givenAt)
         guard donation.guest.map({ $0.isConfirmed || $0.visit == visit }) ?? true else { return }
@@ -61,7 +62,7 @@ extension DonorRecord {
         if donation.options.allowsContact, isNew(since: consentAt) {
             (details.consent, consentAt, isConsentUnconfirmed) = (true, time, !isEmailConfirmed)
         }
-        if let stated = donation.options.taxDetails, isNew(since: addressAt) {
+        if let stated = donation.options.taxDetails, stated.company == nil, isNew(since: addressAt) {
             (details.address, addressAt, isAddressUnconfirmed) = (stated.address, time, !isEmailConfirmed)
             (details.firstName, details.lastName) = (stated.firstName, stated.lastName)
         }

@@ -73,9 +73,13 @@ extension DonorRecord {
 extension Snapshot {
     /// Returns the first keys of each list.
     func firstKeys(under lists: [DomainKey], limit: Int) async throws -> [[[UInt8]]] {
+        try await firstKeys(in: lists.map(\.range), limit: limit)
+    }
+
+    func firstKeys(in lists: [KeyRange], limit: Int) async throws -> [[[UInt8]]] {
         var all: [[[UInt8]]] = []
         for start in stride(from: 0, to: lists.count, by: 256) {
-            let ranges = lists[start...].prefix(256).map(\.range)
+            let ranges = Array(lists[start...].prefix(256))
             for (range, first) in zip(ranges, try await scan(ranges, limit: limit)) {
                 var (keys, next) = (first.entries.map(\.key), first.next)
                 // After many deletions, a scan can stop early.

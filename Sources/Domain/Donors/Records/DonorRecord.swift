@@ -1,4 +1,5 @@
 package import DomainCore
+internal import DomainNotifications
 
 /// One source of an organization's gifts: an account, one name with a guest's address, or a contact.
 ///
@@ -25,13 +26,15 @@ package struct DonorRecord: Record, Hashable {
     package internal(set) var given = DonorSums()
     /// The import that created it, which also deletes it if it is undone.
     var importID: GiftImportID?
+    /// What later imports have replaced, oldest first, for undoing them.
+    var revisions: [DonorRevision] = []
     /// The guest's visit that created it.
     var visit: UInt64?
     /// In a guest user's first record, the hashes of the names of all their records. See ``DonorID``.
     var guestNames: [UInt64] = []
     /// What staff have corrected no longer follows the user's profile.
     var isNameCorrected = false
-    var isEmailCorrected = false
+    package internal(set) var isEmailCorrected = false
     /// The record that it was merged into.
     var parent: DonorID?
     /// The root of its tree, which may be itself.
@@ -71,10 +74,13 @@ package struct DonorRecord: Record, Hashable {
         details.firstName = details.firstName ?? stated.firstName
         details.lastName = details.lastName ?? stated.lastName
         details.isCompany = details.isCompany || stated.isCompany
+        details.language = stated.language ?? details.language
     }
 
     /// Applies what staff have changed in the details that they were shown.
     mutating func correct(_ shown: ContactDetails, to new: ContactDetails, at now: Instant) {
+        // No undo may bring back, and no record keep, an address that staff have removed.
+        if new.address != shown.address { revisions = [] }
         if new.name != shown.name { (details.name, isNameCorrected) = (new.name, user != nil) }
         if new.email != shown.email { (details.email, isEmailCorrected) = (new.email, user != nil && new.email != nil) }
         if new.address != shown.address {
@@ -84,6 +90,7 @@ package struct DonorRecord: Record, Hashable {
             (details.consent, consentAt, isConsentUnconfirmed) = (new.consent, now, false)
         }
         (details.firstName, details.lastName, details.isCompany) = (new.firstName, new.lastName, new.isCompany)
+        if new.language != shown.language { details.language = new.language }
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
@@ -114,6 +121,8 @@ package struct DonorRecord: Record, Hashable {
         distinctFrom = try reader.numbers(25).map { DonorID($0) }
         hasContactRow = try reader.flag(ifPresent: 26) ?? false
         isAddressUnconfirmed = try reader.flag(ifPresent: 27) ?? false
+        details.language = try reader.text(ifPresent: 40).flatMap(Language.init(rawValue:))
+        revisions = try reader.records(45)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -144,5 +153,7 @@ package struct DonorRecord: Record, Hashable {
         writer.numbers(25, distinctFrom.map(\.rawValue))
         writer.flag(26, hasContactRow ? true : nil)
         writer.flag(27, isAddressUnconfirmed ? true : nil)
+        writer.text(40, details.language?.rawValue)
+        writer.records(45, revisions)
     }
 }

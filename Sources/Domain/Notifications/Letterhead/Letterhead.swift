@@ -17,6 +17,8 @@ package struct Letterhead: Record, Hashable {
     package private(set) var logo: LogoVersion?
     package private(set) var color: BrandColor?
     private var siteName: String?
+    /// It is stored, because documents that were issued without the label must stay as they are.
+    private var labelsNumber = false
     package var unknownFields = UnknownFields()
 
     /// Without an issuer, it has the site's name and look. It omits the site's legal details, which would suggest that
@@ -25,6 +27,7 @@ package struct Letterhead: Record, Hashable {
         name = issuer?.legalName
         address = issuer?.profile.address
         registrationNumber = issuer?.profile.registrationNumber
+        labelsNumber = registrationNumber?.isBareNumber ?? false
         contactEmail = issuer?.profile.contactEmail
         timeZone = issuer?.profile.timeZone
         guard let identity = site.issuer(for: issuer) else { return }
@@ -38,8 +41,15 @@ package struct Letterhead: Record, Hashable {
 
     /// The lines below ``heading``: the address, the charity or tax number, and the contact address.
     package func lines(in language: Language) -> [String] {
-        let number = registrationNumber.map(language.labelled(registrationNumber:))
+        let number = registrationNumber.map { labelsNumber ? language.labelled(registrationNumber: $0) : $0 }
         return (address ?? "").split(separator: "\n").map(String.init) + [number, contactEmail].compactMap(\.self)
+    }
+
+    /// Returns a copy that all nodes of a cluster print alike.
+    package func storable(at level: FeatureLevel) -> Letterhead {
+        var copy = self
+        copy.labelsNumber = labelsNumber && level >= .labelledNumbers
+        return copy
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
@@ -51,6 +61,7 @@ package struct Letterhead: Record, Hashable {
         if let number = try reader.number(ifPresent: 6) { logo = LogoVersion(number, of: try reader.id(7)) }
         color = try reader.text(ifPresent: 8).flatMap { BrandColor($0) }
         siteName = try reader.text(ifPresent: 9)
+        labelsNumber = try reader.flag(ifPresent: 10) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -63,6 +74,7 @@ package struct Letterhead: Record, Hashable {
         writer.id(7, logo?.organization)
         writer.text(8, color?.description)
         writer.text(9, siteName)
+        writer.flag(10, labelsNumber ? true : nil)
     }
 }
 
@@ -75,13 +87,18 @@ extension OrganizationIdentity {
     }
 }
 
-extension Language {
-    /// Labels a bare number, such as `SC012345`. One with a word, such as `Registered charity 1234567`, has its label.
-    fileprivate func labelled(registrationNumber number: String) -> String {
-        let hasWord = number.split { $0.isWhitespace || $0 == ":" }.contains { word in
+extension String {
+    /// True for `SC012345`. A number with a word, such as `Registered charity 1234567`, has its label.
+    fileprivate var isBareNumber: Bool {
+        !split { $0.isWhitespace || $0 == ":" }.contains { word in
             !word.contains(where: \.isNumber) && word.count(where: \.isLetter) >= 3
         }
-        if hasWord { return number }
+    }
+}
+
+extension Language {
+    fileprivate func labelled(registrationNumber number: String) -> String {
+        guard number.isBareNumber else { return number }
         let label = choose(
             en: "Charity or tax number: ",
             de: "Register- oder Steuernummer: ",
@@ -109,6 +126,8 @@ package struct LogoVersion: Hashable, Sendable {
 extension FeatureLevel {
     /// Invoices store their letterhead, and replaced logos are kept.
     package static let letterheads: FeatureLevel = 4
+    /// A stored letterhead can label a bare charity or tax number.
+    fileprivate static let labelledNumbers: FeatureLevel = 5
 }
 
 extension Snapshot {

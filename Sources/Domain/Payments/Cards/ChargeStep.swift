@@ -45,6 +45,7 @@ package struct ChargeReport: Hashable {
     /// The time before which the payment's first job has nothing to do.
     var firstPoll: Instant?
     var method: GatewayMethod?
+    var charged: Instant?
 
     init(_ intent: String?, _ state: ChargeState) {
         self.intent = intent
@@ -53,7 +54,7 @@ package struct ChargeReport: Hashable {
 
     init(succeeded intent: PaymentIntent) {
         self.init(intent.id, .succeeded(fee: intent.fee))
-        method = intent.method
+        (method, charged) = (intent.method, intent.charged)
     }
 }
 

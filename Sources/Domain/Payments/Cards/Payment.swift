@@ -60,6 +60,8 @@ public struct Payment: Record, Hashable {
     package var memo: ChargeMemo?
     /// Set once the payment has succeeded, unless a card has paid.
     package internal(set) var gatewayMethod: GatewayMethod?
+    /// When the gateway made the charge. Not stored: only the copy that ``PaymentPurpose/succeeded(_:)`` gets has it.
+    var charged: Instant?
     /// Holds its first job and its fee.
     var home: Home { slice ?? Home(namedBy: id) }
     public var unknownFields = UnknownFields()

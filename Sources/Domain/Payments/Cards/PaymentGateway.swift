@@ -113,6 +113,8 @@ public struct PaymentIntent: Hashable, Sendable {
     package var created: Instant?
     /// The method of the latest charge, unless that is a card.
     package var method: GatewayMethod?
+    /// When the latest charge was made, by the gateway's clock.
+    package var charged: Instant?
 
     public enum Status: Hashable, Sendable {
         /// The card was declined.

@@ -43,6 +43,10 @@ struct Settlement {
         case .succeeded:
             var paid = known
             paid.gatewayMethod = method
+            // The gateway's clock has whole seconds, and may differ from ours.
+            if services.database.level >= .taxFacts, let time = report.charged {
+                paid.charged = max(known.begun, min(time, now))
+            }
             change = known.status == .processing ? .succeeded(try await purpose.succeeded(paid)) : .none
             let minted = try await services.ids.mint(at: Array(repeating: Home(namedBy: known.id), count: 4))
             ids = [services.colocating(minted[0], with: known.slice)] + minted.dropFirst()

@@ -20,7 +20,7 @@ package struct GatewayPayout: Record, Hashable {
     package internal(set) var state = State.pending
     package internal(set) var arrival: CalendarDate?
     /// The ledger's transfer for it, and a second one if the bank has returned it.
-    var transfers: [UInt64] = []
+    package internal(set) var transfers: [UInt64] = []
     /// The last balance transaction that was itemized.
     var cursor: String?
     /// Fees that belong to no payment.

@@ -51,16 +51,20 @@ struct BalanceBooking {
     /// - Parameter ids: For the transfers of the amount and of the fee.
     fileprivate func write(
         _ ids: (amount: TransferID, fee: TransferID),
-        _ totals: inout EntryTotals,
+        _ progress: inout ReconciliationProgress,
         in txn: Transaction
     ) async throws {
         let key = ReconciliationKeys.entry(entry.id)
         let known = try await txn.record(BalanceEntry.self, at: key)?.record
         if let known {
             guard known.outcome == .waiting else { return }
-            totals.remove(known)
+            progress.totals.remove(known)
         }
         var entry = entry
+        // The account may have been in use for years.
+        if entry.isOfAccount, known == nil, !progress.hasBegun, txn.level >= .accountMovements {
+            entry.outcome = .foreign
+        }
         switch entry.outcome {
         case .foreign, .waiting: break
         case .booked, .suspense:
@@ -69,7 +73,8 @@ struct BalanceBooking {
             entry.transfers = transfers.map(\.id)
             if entry.outcome == .suspense { try await updateUnmatchedCharge(in: txn) }
         }
-        totals.add(entry)
+        progress.totals.add(entry)
+        if try await txn.maintains(.accountMovements) { progress.noteBegin(entry) }
         try await GatewayPayout.note(entry, in: txn)
         try await txn.save(entry, replacing: known)
     }
@@ -152,7 +157,7 @@ extension Reconciliation {
         _ = try await services.database.transact { txn in
             var progress = try await progress(in: txn)
             for (index, booking) in batch.enumerated() {
-                try await booking.write((ids[2 * index], ids[2 * index + 1]), &progress.totals, in: txn)
+                try await booking.write((ids[2 * index], ids[2 * index + 1]), &progress, in: txn)
             }
             txn.put(progress, at: ReconciliationKeys.progress)
         }

@@ -3,6 +3,11 @@ package import KVStore
 
 extension Table {
     static let balanceEntrySources = Table.extended(167)
+    static let balanceEntryIntents = Table.extended(186)
+}
+
+extension FeatureLevel {
+    fileprivate static let chargeIntents: FeatureLevel = 5
 }
 
 extension BalanceEntry {
@@ -12,15 +17,35 @@ extension BalanceEntry {
         key: "charge, refund or dispute │ gateway's id",
         backfill: .gatewayPayouts,
         entries: { entry in
-            guard entry.intent != nil, entry.outcome != .foreign, let source = entry.source else { return [] }
+            guard entry.isOwn, let source = entry.source else { return [] }
             return [IndexEntry(list(ofSource: source).appending(entry.id))]
         },
-        record: { row in
-            var key = row.key
-            _ = try key.text()
-            return ReconciliationKeys.entry(try key.text())
-        }
+        record: key(listedIn:)
     )
+
+    static let byIntent = TableIndex<BalanceEntry>(
+        .balanceEntryIntents,
+        "balance-entry-intents",
+        key: "intent │ gateway's id",
+        backfill: Backfill("charge-intents", since: .chargeIntents),
+        entries: { entry in
+            guard entry.kind == .charge, entry.isOwn, let intent = entry.intent else { return [] }
+            return [IndexEntry(list(ofIntent: intent).appending(entry.id))]
+        },
+        record: key(listedIn:)
+    )
+
+    fileprivate var isOwn: Bool { intent != nil && outcome != .foreign }
+
+    @Sendable private static func key(listedIn row: ScannedEntry) throws -> DomainKey {
+        var key = row.key
+        _ = try key.text()
+        return ReconciliationKeys.entry(try key.text())
+    }
+
+    fileprivate static func list(ofIntent id: String) -> DomainKey {
+        DomainKey(.balanceEntryIntents, in: Bucket(of: id)).appending(id)
+    }
 
     fileprivate static func list(ofSource id: String) -> DomainKey {
         DomainKey(.balanceEntrySources, in: Bucket(of: id)).appending(id)
@@ -28,6 +53,23 @@ extension BalanceEntry {
 }
 
 extension Snapshot {
+    /// Returns those ids of intents, charges and balance transactions that reconciliation has found to be this site's.
+    package func reconciledCharges(among ids: [String]) async throws -> Set<String> {
+        let transactions = ids.filter { $0.hasPrefix("txn_") }
+        let entries: [BalanceEntry?] = try await optionalRecords(at: transactions.map(ReconciliationKeys.entry))
+        var found = Set(zip(transactions, entries).filter { $1?.isOwn == true }.map(\.0))
+        let lists = ids.filter { !$0.hasPrefix("txn_") }.map {
+            $0.hasPrefix("pi_") ? BalanceEntry.list(ofIntent: $0) : BalanceEntry.list(ofSource: $0)
+        }
+        try await forEachPage(in: lists.map(\.range)) { entries in
+            for entry in entries {
+                var key = try ScannedEntry(entry).key
+                found.insert(try key.text())
+            }
+        }
+        return found
+    }
+
     /// Returns the intent of a charge, refund, dispute or balance transaction that reconciliation has seen.
     package func intent(ofGatewayID id: String) async throws -> String? {
         // These ids have a prefix, such as `ch_`. Other words cost no read.

@@ -2,8 +2,8 @@ package import DomainCore
 
 /// The record that one balance transaction of the gateway has been handled.
 ///
-/// Only a waiting entry ever changes. The commit that gives an entry another outcome also posts whatever no payment,
-/// refund or dispute books for it, so that happens once.
+/// Only a waiting entry changes its outcome. The commit that gives it another also posts whatever no payment, refund or
+/// dispute books for it, so that happens once.
 package struct BalanceEntry: Record, Hashable {
     /// The gateway's id of the balance transaction.
     package let id: String
@@ -27,6 +27,8 @@ package struct BalanceEntry: Record, Hashable {
     var obstacle: String?
     /// The transfers that were posted with the entry.
     var transfers: [TransferID] = []
+    /// Whether the books of the site's charity have been given its ``AccountMovement``s.
+    var isPassedOn = false
     package var unknownFields = UnknownFields()
 
     /// The raw values are persisted.
@@ -45,7 +47,7 @@ package struct BalanceEntry: Record, Hashable {
         case booked = 1
         /// Made for this ledger, but no payment matches. The money is in `suspense`.
         case suspense = 2
-        /// Made by another system on the same gateway account. Nothing is booked.
+        /// Made by another system on the same gateway account, or before the first payment. Nothing is booked.
         case foreign = 3
         /// Every run tries it again.
         case waiting = 4
@@ -75,6 +77,9 @@ package struct BalanceEntry: Record, Hashable {
     /// The change of the gateway's balance.
     var net: Money? { settled.map { Money($0.amount - fee, $0.currency) } }
 
+    /// Whether it belongs to the account as a whole, and to no payment.
+    var isOfAccount: Bool { [.payout, .fee, .other].contains(kind) }
+
     var isConverted: Bool {
         guard let money, let settled else { return false }
         return money.currency != settled.currency
@@ -94,6 +99,7 @@ package struct BalanceEntry: Record, Hashable {
         ledger = try reader.text(ifPresent: 11)
         obstacle = try reader.text(ifPresent: 12)
         transfers = try reader.numbers(13).compactMap { TransferID(checking: $0) }
+        isPassedOn = try reader.flag(ifPresent: 14) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -110,6 +116,7 @@ package struct BalanceEntry: Record, Hashable {
         writer.text(11, ledger)
         writer.text(12, obstacle)
         writer.numbers(13, transfers.map(\.rawValue))
+        writer.flag(14, isPassedOn ? true : nil)
     }
 }
 

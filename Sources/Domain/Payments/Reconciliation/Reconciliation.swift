@@ -24,14 +24,22 @@ package final class Reconciliation: Sendable {
     let payments: Payments
     let refunds: Refunds
     let disputes: Disputes
+    let keepers: [any AccountKeeper.Type]
     /// The last report that this node has made, for metrics.
     package let latest = LatestReport()
 
-    package init(_ services: Services, payments: Payments, refunds: Refunds, disputes: Disputes) {
+    package init(
+        _ services: Services,
+        payments: Payments,
+        refunds: Refunds,
+        disputes: Disputes,
+        keepers: [any AccountKeeper.Type] = []
+    ) {
         self.services = services
         self.payments = payments
         self.refunds = refunds
         self.disputes = disputes
+        self.keepers = keepers
     }
 
     /// Whether this node has a gateway that lists its balance transactions.
@@ -39,7 +47,7 @@ package final class Reconciliation: Sendable {
 
     // MARK: Running
 
-    /// Books missing transactions, compares the balances, and itemizes new payouts.
+    /// Books missing transactions, compares the balances, itemizes new payouts, and passes them to the site's charity.
     ///
     /// - Throws: ``DomainError`` `upgrade-not-finished`, ``GatewayUnavailable`` or ``TransactionError``.
     package func run() async throws -> ReconciliationReport { try await run(comparisonLifetime: .zero) }
@@ -65,10 +73,11 @@ package final class Reconciliation: Sendable {
                 if isComplete { run.completedAt = now } else { run.dueAt = nil }
                 if let balances { (run.balances, run.comparedAt) = (balances, now) }
             }
-            let isItemized = isComplete ? try await itemizePayouts(gateway, until: deadline) : false
-            if isComplete, !isItemized { try await runSoon() }
+            var isDone = isComplete ? try await itemizePayouts(gateway, until: deadline) : false
+            if isDone { isDone = try await passOnMovements(gateway, until: deadline) }
+            if isComplete, !isDone { try await runSoon() }
             var report = try await report()
-            report.hasMore = !isItemized
+            report.hasMore = !isDone
             return report
         } catch let error as GatewayError {
             await payments.record(error)

@@ -5,18 +5,29 @@ struct ReconciliationProgress: Record, Hashable {
     /// Every transaction before this position has an entry.
     var cursor: String?
     var totals = EntryTotals()
+    /// When the ledger's first transaction was made, by the gateway's clock. See ``Backfill/accountMovements``.
+    private(set) var begin: Instant?
     var unknownFields = UnknownFields()
 
     init() {}
 
+    /// Whether one of the entries is the ledger's own. They are read oldest first.
+    var hasBegun: Bool { totals.count > totals.foreignCount }
+
+    mutating func noteBegin(_ entry: BalanceEntry) {
+        if !entry.isOfAccount, entry.outcome != .foreign { begin = min(begin ?? entry.created, entry.created) }
+    }
+
     init(from reader: inout RecordReader) throws(RecordError) {
         cursor = try reader.text(ifPresent: 1)
         totals = try reader.record(2)
+        begin = try reader.instant(ifPresent: 3)
     }
 
     func write(to writer: inout RecordWriter) {
         writer.text(1, cursor)
         writer.record(2, totals)
+        writer.instant(3, begin)
     }
 }
 

@@ -19,7 +19,7 @@ struct ReconciliationRule: GlobalVerificationRule {
         case .balanceEntries:
             let entry: BalanceEntry = try item.record()
             summed.add(entry)
-            if entry.kind == .payout, let settled = entry.settled {
+            if entry.kind == .payout, entry.outcome != .foreign, let settled = entry.settled {
                 unbookedPayouts.add(-settled.amount, settled.currency)
             }
             return Self.expectations(of: entry)

@@ -50,16 +50,6 @@ package struct GuestName: Hashable, Sendable {
     package let first: String
     package let last: String
 
-    /// Words that begin a last name, and words that follow one.
-    private static let particles: Set<String> = [
-        "al", "bin", "da", "de", "del", "della", "den", "der", "di", "dos", "du", "el", "la", "le", "st", "ten", "ter",
-        "van", "von", "zu",
-    ]
-    private static let suffixes: Set<String> = [
-        "cbe", "dl", "esq", "ii", "iii", "jp", "jr", "kc", "mbe", "md", "mp", "obe", "phd", "sr", "ltd", "plc", "inc",
-        "llp", "gmbh",
-    ]
-
     package init(first: String, last: String) {
         (self.first, self.last) = last.isEmpty ? ("", first) : (first, last)
     }
@@ -67,9 +57,7 @@ package struct GuestName: Hashable, Sendable {
     /// Splits a name that was given as one text: `Sir Hugh Bell OBE` has the last name `Bell OBE`.
     package init(_ full: String) {
         let words = full.split(whereSeparator: \.isWhitespace).map(String.init)
-        var start = max(words.count - 1, 0)
-        while start > 0, Self.suffixes.contains(words[start].searchWords.joined()) { start -= 1 }
-        while start > 1, Self.particles.contains(words[start - 1].searchWords.joined()) { start -= 1 }
+        let start = PersonName.startOfLastName(in: words)
         self.init(first: words[..<start].joined(separator: " "), last: words[start...].joined(separator: " "))
     }
 

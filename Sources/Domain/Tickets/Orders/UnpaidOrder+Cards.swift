@@ -52,7 +52,10 @@ extension Reservation {
         var order = isPaid ? atFullPrice : self
         order.staffOrder?.pendingPayment = nil
         order.staffOrder?.pendingSale = nil
-        if isPaid { (order.sale, order.payment, order.gatewayMethod) = (sale, payment.id, payment.gatewayMethod) }
+        if isPaid {
+            (order.sale, order.payment, order.gatewayMethod) = (sale, payment.id, payment.gatewayMethod)
+            order.charged = payment.chargeTime(unlessNear: now)
+        }
         try await txn.save(order, replacing: self)
         guard isPaid else { return false }
         for (id, price) in zip(tickets, order.items.flatMap(\.pricesOfPlaces)) {

@@ -121,14 +121,16 @@ import Testing
     }
 
     /// Grant `statement-mailings` ends with: block, removal.
-    @Test(arguments: endings.dropLast()) func aStatementMailingEndsWithItsAuthorsRight(
-        ending: Grant.Ending?
+    @Test(arguments: endings, [false, true]) func aStatementMailingEndsWithItsAuthorsRight(
+        ending: Grant.Ending?,
+        isYearEnd: Bool
     ) async throws {
         try await CharityWorld.run { world in
             let carl = try await world.addOwner("carl")
             try await world.moderate(world.uri + "/approve")
             try await world.recordGift(sendsReceipt: false)
-            let begun = try await world.post(world.uri + "/statement-mailings", #"{"year": 2024}"#, as: carl)
+            let (path, task) = isYearEnd ? ("/year-end", #", "task": "issue""#) : ("/statement-mailings", "")
+            let begun = try await world.post(world.uri + path, #"{"year": 2024\#(task)}"#, as: carl)
             #expect(begun.status == 202)
             try await world.end(ending, for: carl)
             for _ in 0..<2 { try await world.runJobs(after: .seconds(2)) }

@@ -31,6 +31,32 @@ import Testing
         }
     }
 
+    @Test func otherSpellingsOfANameAreSuggested() async throws {
+        try await DonorWorld.run { world in
+            let user = try await world.named("amelie", "Ben Birch")
+            try await world.give(1_000, by: user)
+            try await world.runJobs()
+            try await world.cheque(1, "Cy Birch")
+            var pairs = [[user.id, try await world.cheque(1, "B. Birch")]]
+            for (one, other) in [("Ada Alder", "Mrs Ada Alder"), ("Jörg Müller", "JOERG MUELLER")] {
+                pairs.append([try await world.cheque(1, one), try await world.cheque(1, other)])
+            }
+            let found = try await world.items("/duplicate-donors")
+            #expect(
+                Set(found.map { Set([$0["donor"]["id"].string, $0["other"]["id"].string]) })
+                    == Set(pairs.map { Set($0) })
+            )
+            #expect(try await world.oneByOne("/duplicate-donors?") == found)
+            for pair in pairs + pairs.map({ $0.reversed() }) {
+                let own = try await world.get(world.root + "/donors/\(pair[0])/profile").json["duplicates"].array
+                #expect(own?.map { $0["other"]["id"].string } == [pair[1]])
+            }
+            try await world.regroup("separate", pairs[0][0], pairs[0][1])
+            try await world.regroup("merge", pairs[1][0], pairs[1][1])
+            #expect(try await world.items("/duplicate-donors").count == 1)
+        }
+    }
+
     @Test func aMergeKeepsEveryIdAndCanBeUndone() async throws {
         try await DonorWorld.run { world in
             let user = try await world.named("amelie", "Amy Roth")

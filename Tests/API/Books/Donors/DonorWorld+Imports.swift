@@ -20,6 +20,29 @@ extension DonorWorld {
         try await client.send(.patch, "/v1/imports/\(preview.json["id"].string ?? "")", as: tess, body: body)
     }
 
+    func importRows(_ preview: APIResponse, _ selection: String = "all") async throws -> [ReadJSON] {
+        let path = "/v1/imports/\(preview.json["id"].string ?? "")/rows?select=\(selection)&limit=100"
+        return try #require(try await get(path).json["items"].array)
+    }
+
+    func answerRows(_ preview: APIResponse, _ answers: [Int: String]) async throws -> APIResponse {
+        let list = answers.map { #"{"line": \#($0), "answer": "\#($1)"}"# }.joined(separator: ", ")
+        let response = try await correctImport(preview, #"{"answers": [\#(list)]}"#)
+        try #require(response.status == 200, "\(response.text)")
+        return response
+    }
+
+    /// The exports of gifts and donors, and the books of 2024. A receipt that is replaced never gets its number back.
+    func books() async throws -> [String] {
+        var texts: [String] = []
+        for part in ["/gifts.csv", "/donors.csv", "/books.csv?from=2024-01-01&to=2024-12-31"] {
+            let response = try await get(root + part)
+            try #require(response.status == 200, "\(part): \(response.text)")
+            texts.append(response.text.replacing(#/R-\d+/#, with: "R"))
+        }
+        return texts
+    }
+
     /// Ticks the open values that begin with one of the texts, and unticks the other open ones.
     func answerImport(_ preview: APIResponse, ticking ticked: [String]) async throws -> APIResponse {
         let open = (preview.json["values"].array ?? []).filter { $0["needsAnswer"] == .bool(true) }

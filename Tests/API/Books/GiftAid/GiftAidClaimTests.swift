@@ -13,6 +13,43 @@ import Testing
 @testable import DomainCharities
 
 @Suite struct GiftAidClaimTests {
+    @Test func aGiftIsHeldBackUntilItsDeclarationNamesOnePersonAndAPlace() async throws {
+        try await GiftAidScene.run { scene, world in
+            let id = try await scene.declare(scene.cheque(700).donor, "Ann and Tom")
+            let home = GiftAidScene.home("Ann")
+            let doubts = [
+                "couple": GiftAidScene.home("Mr & Mrs"), "title": GiftAidScene.home("Mrs"),
+                "company": home.replacing("Lee-Roy", with: "Tools Ltd"),
+                "address": home.replacing("ba11aa", with: #"BA1", "country": "Somerset"#),
+            ]
+            for (doubt, details) in doubts {
+                #expect(try await world.put("/gift-aid/declarations/\(id)/details", details).status == 200)
+                let next = try await world.get(scene.uri + "/next-claim").json
+                #expect(next["gifts"].array == [] && next["held"].array?.map { $0["doubt"].string } == [doubt])
+            }
+            let (browser, root) = (
+                try await world.browser(world.owner), "/organizations/\(world.organization)/gift-aid"
+            )
+            try await browser.open(root + "/next-claim").text.expect(has: "Held back")
+            try await world.put("/gift-aid/declarations/\(id)/details", GiftAidScene.home("Mrs Ann"))
+            #expect(try await scene.claim() == ["Ann 700"])
+        }
+    }
+
+    @Test func aReceiptMentionsTheDeclarationOfItsGift() async throws {
+        try await GiftAidScene.run { scene, world in
+            let berta = try await scene.confirmedUser()
+            for (more, isDeclared) in [("", false), (scene.declaring("gift"), true)] {
+                let gift = try await scene.give(900, as: berta, more)
+                let text = try await world.get("/v1/donations/\(gift)/receipt", as: berta).pdfText
+                #expect(text.contains("Gift Aid") == isDeclared && text.contains("2 Hill, Bath, BA1 1AA") == isDeclared)
+            }
+            try await scene.declare(scene.cheque(700).donor)
+            let number = try await world.get(world.uri + "/gifts/\(scene.cheque(800).gift)/receipt").json["number"]
+            try await world.get(world.uri + "/receipts/\(number.string ?? "")/paper").pdfText.expect(has: "Gift Aid")
+        }
+    }
+
     @Test func eachEligibleGiftIsExportedOnce() async throws {
         try await GiftAidScene.run { scene, world in
             let berta = try await scene.confirmedUser()
@@ -155,6 +192,28 @@ import Testing
         }
     }
 
+    @Test func anImportSaysWhetherItsGiftsWereClaimedElsewhere() async throws {
+        try await GiftAidScene.run { scene, world in
+            for (amount, isClaimed) in [(1, true), (2, false)] {
+                let file = "name,amount,date\nGrace Hopper,\(amount),2026-01-15\n"
+                let path =
+                    "/v1/imports/" + (try await world.create(world.uri + "/imports?eventId=\(scene.event)", file))
+                _ = try await world.client.send(
+                    .patch,
+                    path,
+                    as: world.owner,
+                    body: #"{"certifiedElsewhere": \#(isClaimed)}"#
+                )
+                #expect(try await world.post(path + "/confirm", "{}").status == 202)
+                try await world.runJobs()
+            }
+            let donors = try await world.get(world.uri + "/donors").json["items"]
+            try await scene.declare(#require(donors.array?.first?["donor"]["id"].string))
+            #expect(try await scene.pending() == ["Grace 200"])
+            #expect(try await scene.claim(#"{"includeImported": true}"#) == ["Grace 200"])
+        }
+    }
+
     @Test func verificationFindsAGiftThatIsClaimedTwiceOrWithoutADeclaration() async throws {
         try await GiftAidScene.run { scene, world in
             try await scene.declare(scene.cheque(700).donor)
@@ -183,6 +242,7 @@ import Testing
             (" sw1a1aa", nil, "SW1A 1AA"), ("M1 1AE", "England", "M1 1AE"), ("JE2 3AB", nil, "X"),
             ("75001", "France", "X"),
             ("75001", nil, nil), ("SW1A", "U.K.", nil), ("SZ1 1AA", nil, nil), ("É1 1AA", nil, nil),
+            ("BA1", "Somerset", nil), ("D02 X285", "Éire", "X"), ("1011", "The Netherlands", "X"),
         ] as [(String, String?, String?)]
     )
     func postcodesHaveTheScheduleFormat(typed: String, country: String?, expected: String?) {

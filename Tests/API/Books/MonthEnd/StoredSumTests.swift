@@ -194,7 +194,7 @@ import Testing
 }
 
 extension TreasurerScene {
-    @discardableResult fileprivate func importFile(_ file: String) async throws -> String {
+    @discardableResult func importFile(_ file: String) async throws -> String {
         let id = try await create(uri + "/imports?eventId=\(event)", file)
         try await create("/v1/imports/\(id)/confirm")
         return id
@@ -205,7 +205,7 @@ extension TreasurerScene {
     }
 
     /// Returns the date, the number of gifts and the offline amount of each day in the cause's chart.
-    fileprivate func offlineDays() async throws -> [String] {
+    func offlineDays() async throws -> [String] {
         let days = try await client.send(.get, "/v1/events/\(event)/analytics", as: tess).json["days"].array
         return try #require(days).map {
             "\($0["day"].string ?? "") \($0["totalGifts"].int ?? 0) \($0["offline"]["amount"].int ?? 0)"
@@ -213,7 +213,7 @@ extension TreasurerScene {
     }
 
     /// Returns the name, opening balance, debits and credits of each account.
-    @discardableResult fileprivate func accounts(_ query: String) async throws -> [String] {
+    @discardableResult func accounts(_ query: String) async throws -> [String] {
         try await (get("/books?" + query).json["accounts"].array ?? []).map { account in
             let figures = ["opening", "debits", "credits"].map { "\(account[$0].int ?? 0)" }
             return ([account["account"].string ?? ""] + figures).joined(separator: " ")
@@ -221,7 +221,7 @@ extension TreasurerScene {
     }
 
     /// Compares the figures with those that readers add up from the records before the backfill.
-    fileprivate func expectSumsToMatchLines() async throws {
+    func expectSumsToMatchLines() async throws {
         func figures() async throws -> [String] {
             var all = try await offlineDays()
             for query in ["from=2031-02-01", Self.march, "from=2027-06-15&to=2031-03-04"] {

@@ -94,6 +94,27 @@ import Testing
         }
     }
 
+    @Test func giftsThatWereNotCertifiedElsewhereGetTheirReceiptsWithTheImport() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.choose(country: "US")
+            let file = "name,amount,date,value received,no tax receipt\nA,9,2020-01-01,0,\nB,7,2020-01-01,0,yes\n"
+            let path = "/v1/imports/" + (try await world.create(world.uri + "/imports?eventId=\(world.event)", file))
+            let answer = try await world.client.send(
+                .patch,
+                path,
+                as: world.owner,
+                body: #"{"certifiedElsewhere": false}"#
+            )
+            #expect(answer.json["certifiedElsewhere"] == .bool(false))
+            try await world.create(path + "/confirm", "")
+            #expect(try await world.register().count == 2)
+            for gift in try await world.get(world.uri + "/gifts").json["items"].array ?? [] {
+                let receipt = try await world.get(world.uri + "/gifts/\(gift["id"].string ?? "")/receipt").json
+                #expect(receipt["taxReceipt"] == .bool(gift["amount"].int == 900))
+            }
+        }
+    }
+
     @Test func aProfileNamesTheFieldsThatAreMissing() async throws {
         try await CharityWorld.run { world in
             let errors = try await world.put("/receipt-settings", #"{"country": "CA"}"#).json["errors"].array
@@ -162,6 +183,40 @@ import Testing
             #expect(
                 try await world.get(world.uri + "/receipts/R-2").json["gifts"].array?.first?["eligible"].int == 9_000
             )
+        }
+    }
+
+    @Test func aSmallGiftInGermanyNeedsNoFormWhileTheNoticeIsInDate() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.advance(to: "2026-06-10T12:00:00Z")
+            let cause = #"{"name": "Boote", "currency": "EUR", "organizationId": "\#(world.organization)"}"#
+            let event = try await world.create("/v1/events", cause)
+            func save(notice day: String) async throws -> Int {
+                let settings = """
+                    {"country": "DE", "signatory": "A", "placeOfIssue": "Ulm", "purpose": "Sport", \
+                    "taxOffice": "Ulm-Mitte", "exemptionNotice": "Freistellungsbescheid", "exemptionDate": "\(day)"}
+                    """
+                return try await world.put("/receipt-settings", settings).status
+            }
+            func receipt(_ amount: Int, _ method: String = "transfer") async throws -> String {
+                let body = """
+                    {"eventId": "\(event)", "amount": \(amount), "date": "2026-03-01", "method": "\(method)", \
+                    "donor": \(CharityWorld.grace)}
+                    """
+                let gift = try await world.create(world.uri + "/offline-gifts", body)
+                let number = try await world.get(world.uri + "/gifts/\(gift)/receipt").json["number"].string ?? ""
+                return try await world.get(world.uri + "/receipts/\(number)/paper").pdfText
+            }
+            #expect(try await [save(notice: "2026-06-12"), save(notice: "2021-06-10")] == [422, 200])
+            try await receipt(30_000).expect(has: "§ 50 Abs. 4", "Sport", "Ulm-Mitte", "2021", "kein Mitgliedsbeitrag")
+            try await receipt(30_001).expect(lacks: "§ 50")
+            try await receipt(2_000, "cash").expect(lacks: "§ 50")
+            #expect(try await save(notice: "2021-06-09") == 200)
+            try await receipt(2_000).expect(lacks: "§ 50")
+            try await world.get(world.uri + "/receipts.csv").text
+                .expect(has: "R-000001,valid,no", "R-000002,valid,yes", "R-000003,valid,yes", "R-000004,valid,no")
+            try await world.browser(world.owner).open("/organizations/\(world.organization)/receipts").text
+                .expect(has: "more than five years old")
         }
     }
 

@@ -188,6 +188,8 @@ extension CharityYear {
             journal += try await scene.journal("from=\(month)-01")
             if month < model.firstOpenMonth { try await expectUnchanged(month: month) }
         }
+        let ticketRefunds = model.items.filter { $0.isTicket && !$0.isVoid }.sum(\.refunded)
+        (balances["refunds"], balances["refunds:tickets"]) = ((balances["refunds"] ?? 0) - ticketRefunds, ticketRefunds)
         expect(
             "hledger",
             (try Hledger.balances(journal) ?? [:]).map { [$0.key.drop { $0 != ":" }.dropFirst(), $0.value] },

@@ -125,6 +125,23 @@ import Testing
         }
     }
 
+    @Test func aChequeThatMovesToAnotherCauseOpensTheCommitmentAgain() async throws {
+        try await Raise.run { raise, scene in
+            let gift = try #require(try await raise.cheque().json["id"].string)
+            let owner = try #require(scene.organization.split(separator: "/").last)
+            let cause = try await scene.make(
+                "/v1/events",
+                #"{"name": "B", "currency": "USD", "organizationId": "\#(owner)"}"#
+            )
+            try await scene.must(
+                .post,
+                scene.organization + "/offline-gifts/\(gift)/cause",
+                #"{"eventId": "\#(cause)"}"#
+            )
+            #expect(try await raise.screen() == [0, 50_000])
+        }
+    }
+
     @Test(arguments: ["undo", "cheque"]) func aCardThatIsUnderWayStillCounts(meanwhile: String) async throws {
         try await Raise.run { raise, scene in
             #expect(try await raise.pay(50_000, by: CheckoutScene.checkout).status == 202)

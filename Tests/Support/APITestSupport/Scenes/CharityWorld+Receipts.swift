@@ -34,13 +34,21 @@ extension CharityWorld {
         try await runJobs(after: .seconds(1))
     }
 
-    func choose(country: String) async throws {
+    /// - Parameter signed: Whether to upload a signature if the country needs one.
+    func choose(country: String, signed: Bool = true) async throws {
         let settings = """
             {"country": "\(country)", "signatory": "Amelie Roy, treasurer", "placeOfIssue": "Halifax", \
             "purpose": "Housing", "category": "Public interest", "taxOffice": "Ulm-Mitte", \
             "exemptionNotice": "3 May 2024, for 2023", "legalText": "Our own words."}
             """
         try #require(try await put("/receipt-settings", settings).status == 200)
+        if signed, ["CA", "FR"].contains(country) { try await sign() }
+    }
+
+    func sign() async throws {
+        let headers: HTTPFields = [.authorization: owner.authorization]
+        let response = try await client.send(.put, uri + "/receipt-signature", headers, body: SamplePicture.png)
+        try #require(response.status == 204, "\(response.text)")
     }
 
     @discardableResult

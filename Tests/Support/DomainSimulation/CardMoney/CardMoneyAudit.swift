@@ -134,7 +134,7 @@ struct CardMoneyAudit: Sendable {
     private func checkTransactions(_ books: Books, _ node: PaymentNode) async throws {
         // Charges, refunds and disputes count in the payment's currency; fees and payouts in the one that they settled in.
         var expected = [PaymentNode.currency.code: books.charges.reduce(0) { $0 + $1.intent.amount - $1.returned }]
-        var foreign: Int64 = 0
+        var (foreign, hasBegun) = (Int64(0), false)
         for transaction in books.transactions {
             let intent: String? = sandbox.with { book in
                 switch transaction.source {
@@ -144,7 +144,8 @@ struct CardMoneyAudit: Sendable {
                 case .payout, .payoutFailure, .fee, .adjustment, .topUp, .contribution, .minimumBalance: nil
                 }
             }
-            let isForeign = intent != nil && !books.charges.contains { $0.intent.id == intent }
+            let isForeign = intent == nil ? !hasBegun : !books.charges.contains { $0.intent.id == intent }
+            hasBegun = hasBegun || !isForeign
             let outcome = try await node.reconciliation.entry(for: transaction.id)?.outcome
             try require(
                 outcome == (isForeign ? .foreign : .booked),

@@ -13,7 +13,7 @@ extension RouteAccess.Part {
         "GET account-codes",
         "PUT account-codes", "GET undeposited-gifts", "GET deposits", "POST deposits", "GET deposits/:deposit",
         "POST deposits/:deposit/cancel", "GET gateway-payouts", "GET gateway-payouts/:payout",
-        "GET gateway-payouts/:payout/lines",
+        "GET gateway-payouts/:payout/lines", "GET books/first-day", "PUT books/first-day",
     ].map { $0.replacing(" ", with: " /v1/organizations/:id/") }
 
     /// Needs the offline gift of ``donors``.

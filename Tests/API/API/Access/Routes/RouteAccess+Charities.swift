@@ -26,12 +26,17 @@ extension RouteAccess.Part {
             "GET /v1/organizations/:id/contacts/:contact/statement": .users(foreign: 403),
             "POST /v1/organizations/:id/statement-mailings": .users(foreign: 403),
             "GET /v1/organizations/:id/statement-mailings": .users(foreign: 403),
+            "GET /v1/organizations/:id/year-end": .users(foreign: 403),
+            "POST /v1/organizations/:id/year-end": .users(foreign: 403),
+            "GET /v1/organizations/:id/year-end/donors": .users(foreign: 403),
+            "GET /v1/organizations/:id/year-end/letters": .users(foreign: 403),
         ],
         bodies: [
             "PUT /v1/events/:event/organization": #"{"organizationId": "5"}"#,
             "POST /v1/organizations/:id/invitations": #"{"email": "ada@example.org", "role": "owner"}"#,
             "PUT /v1/organizations/:id/notification-settings": #"{"frequency": "daily"}"#,
             "POST /v1/organizations/:id/statement-mailings": #"{"year": 2020}"#,
+            "POST /v1/organizations/:id/year-end": #"{"year": 2020, "task": "check"}"#,
         ],
         create: { user, client, ids in
             let uri = "/v1/organizations/\(ids["organizations"] ?? "")/invitations"

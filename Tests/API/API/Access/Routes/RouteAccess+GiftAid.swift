@@ -10,7 +10,7 @@ extension RouteAccess.Part {
         "PUT declarations/:declaration/details",
         "POST declarations/:declaration/cancel", "POST declarations/:declaration/void", "GET next-claim", "GET claims",
         "POST claims", "GET claims/:claim", "GET claims/:claim/schedule.csv", "POST claims/:claim/withdraw",
-        "GET exclusions", "PUT exclusions/:gift", "DELETE exclusions/:gift",
+        "GET exclusions", "PUT exclusions/:gift", "DELETE exclusions/:gift", "PUT claims/:claim/payment",
     ].map { $0.replacing(" ", with: " " + giftAidPath) }
 
     private static let ownDeclarations: [String: RouteAccess] = [

@@ -8,6 +8,7 @@ extension RouteAccess.Part {
         "GET receipts", "GET receipts.csv", "GET receipts/:number", "GET receipts/:number/paper",
         "POST receipts/:number/replace", "POST receipts/:number/resend", "GET gifts/:gift/receipt",
         "GET receipt-settings", "PUT receipt-settings", "GET ticket-invoices", "GET ticket-invoices/:number/paper",
+        "GET receipt-signature", "PUT receipt-signature", "DELETE receipt-signature",
     ].map { ($0.replacing(" ", with: " /v1/organizations/:id/"), RouteAccess.users(foreign: 403)) }
 
     static let receipts = Self(
@@ -39,6 +40,8 @@ extension RouteAccess.Part {
 
         // The first request for a receipt issues it. Later ones must write nothing.
         let root = "/v1/organizations/\(ids["organizations"] ?? "")"
+        let owner: HTTPFields = [.authorization: user.authorization]
+        #expect(try await client.send(.put, root + "/receipt-signature", owner, body: SamplePicture.png).status == 204)
         let gift = root + "/gifts/\(ids["offline-gifts"] ?? "")"
         ids["receipts"] = try await client.send(.get, gift + "/receipt", as: user).json["number"].string
         for uri in ["reservations/\(sale)", "donations/\(ids["donations"] ?? "")", "transactions/\(ids["gift"] ?? "")"]

@@ -75,7 +75,7 @@ struct StatementMailingStep: Job {
             )
             mailing.event = page.items.first?.record.id
             mailing.eventCursor = page.places.first ?? page.next
-            if mailing.eventCursor == nil { mailing.phase = .offlineGifts }
+            if mailing.eventCursor == nil { mailing.phase = mailing.isPastNamedDonors ? .sending : .offlineGifts }
         }
         guard let event = mailing.event else { return { _ in } }
         let issuer = try await snapshot.identity(of: mailing.organization)
@@ -149,7 +149,8 @@ struct StatementMailingStep: Job {
         mailing.cursor = page.next
         if page.next == nil { mailing.phase = .finished }
         var mails: [JobChanges] = []
-        let mailer = StatementMailer(mailing: mailing, notifier: notifier, receipts: receipts, run: run)
+        let builder = try await StatementBuilder(of: mailing.organization, in: run.snapshot)
+        let mailer = StatementMailer(builder, year: mailing.year, by: mailing.author, notifier, receipts, run)
         let maySend =
             if let author = mailing.author {
                 try await run.snapshot.mayPublish(author, for: mailing.organization)
@@ -159,7 +160,7 @@ struct StatementMailingStep: Job {
         for item in page.items where maySend {
             let recipient = try Stored<StatementRecipient>(item.entry, at: item.key).record
             mailing.isPastNamedDonors = mailing.isByDonorRecord && !recipient.isContact
-            guard let mail = try await mailer.mail(to: recipient) else { continue }
+            guard let mail = try await mailer.mail(to: recipient, of: mailing) else { continue }
             mails.append(mail.changes)
             if mail.isCounted { mailing.sent += 1 }
         }

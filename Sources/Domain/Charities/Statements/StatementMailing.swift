@@ -1,4 +1,5 @@
 package import DomainCore
+package import KVStore
 
 /// The progress of mailing one year's statements.
 ///
@@ -26,7 +27,10 @@ package struct StatementMailing: Record, Hashable {
     var author: UserID?
     var isByDonorRecord = false
     /// Whether only anonymous payers are left. Its duration would tell staff their number.
+    /// A ``YearEnd`` starts a mailing with it.
     var isPastNamedDonors = false
+    /// Omits the anonymous payers whose gifts have not changed since an earlier mailing.
+    var changedSince: Instant?
     package var unknownFields = UnknownFields()
 
     enum Phase: UInt64, Hashable, Sendable {
@@ -38,6 +42,11 @@ package struct StatementMailing: Record, Hashable {
 
     /// The status that staff see.
     package var isFinished: Bool { phase == .finished || isPastNamedDonors }
+
+    /// The statements of one year can be mailed again after a day, for example to include a late correction.
+    func mayFollow(_ last: StatementMailing) -> Bool {
+        last.phase == .finished && startedAt >= last.startedAt.advanced(by: .seconds(86_400))
+    }
 
     init(_ organization: OrganizationID, year: Int, startedAt: Instant) {
         self.organization = organization
@@ -58,6 +67,7 @@ package struct StatementMailing: Record, Hashable {
         author = try reader.id(ifPresent: 10)
         isByDonorRecord = try reader.flag(ifPresent: 11) ?? false
         isPastNamedDonors = try reader.flag(ifPresent: 12) ?? false
+        changedSince = try reader.instant(ifPresent: 13)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -73,6 +83,7 @@ package struct StatementMailing: Record, Hashable {
         writer.id(10, author)
         writer.flag(11, isByDonorRecord ? true : nil)
         writer.flag(12, isPastNamedDonors ? true : nil)
+        writer.instant(13, changedSince)
     }
 
     var key: DomainKey { Self.key(organization, year: year) }
@@ -86,8 +97,14 @@ package struct StatementMailing: Record, Hashable {
         keys(of: organization).appendingNewestFirst(UInt64(year))
     }
 
-    private static func prefix(_ organization: OrganizationID) -> DomainKey {
+    static func prefix(_ organization: OrganizationID) -> DomainKey {
         DomainKey(.statementMailings, in: Bucket(of: organization)).appending(organization)
+    }
+}
+
+extension Snapshot {
+    package func statementMailing(of organization: OrganizationID, year: Int) async throws -> StatementMailing? {
+        try await record(at: StatementMailing.key(organization, year: year))?.record
     }
 }
 

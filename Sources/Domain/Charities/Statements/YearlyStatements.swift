@@ -7,11 +7,8 @@ internal import KVStore
 
 /// Mails an organization's yearly statements to all of its donors.
 package struct YearlyStatements: Sendable {
-    private let services: Services
+    let services: Services
     private let hasMail: Bool
-
-    /// The statements of one year can be mailed again after this time, for example to include a late correction.
-    private static let pause = Duration.seconds(86_400)
 
     init(_ services: Services, hasMail: Bool) {
         self.services = services
@@ -51,12 +48,12 @@ package struct YearlyStatements: Sendable {
             try await services.require(.manager, in: id, actor, txn)
             try await txn.requireNotHidden(id)
             let profile = try await txn.profile(of: id)
-            try check(year, profile, isApproved: await txn.isApproved(id))
+            try check(year, profile)
+            try requireMail(isApproved: await txn.isApproved(id))
             var mailing = StatementMailing(id, year: year, startedAt: try await txn.now())
             if txn.level >= .quotas, !actor.isAdmin { mailing.author = actor.user }
             mailing.isByDonorRecord = txn.level >= .receiptRegister
-            if let last = try await txn.record(StatementMailing.self, at: mailing.key)?.record,
-                last.phase != .finished || mailing.startedAt < last.startedAt.advanced(by: Self.pause)
+            if let last = try await txn.record(StatementMailing.self, at: mailing.key)?.record, !mailing.mayFollow(last)
             {
                 throw DomainError(.conflict, "mailed-recently", "The statements of a year can be mailed once a day.")
             }
@@ -70,11 +67,14 @@ package struct YearlyStatements: Sendable {
         }
     }
 
-    @inline(never) private func check(_ year: Int, _ profile: OrganizationProfile?, isApproved: Bool) throws {
+    @inline(never) func check(_ year: Int, _ profile: OrganizationProfile?) throws {
         try services.requireCurrentLevel()
         guard YearlyStatement.years.contains(year), year <= currentYear(of: profile) else {
             throw DomainError.invalid("/year", "out-of-range", "must be a tax year that has begun")
         }
+    }
+
+    @inline(never) private func requireMail(isApproved: Bool) throws {
         guard isApproved else { throw DomainError.organizationNotApproved }
         guard hasMail else { throw DomainError(.conflict, "no-mail-server", "This site has no mail server.") }
     }

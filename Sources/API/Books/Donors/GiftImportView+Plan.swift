@@ -1,0 +1,151 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIPlatform
+
+/// What a preview says about the books.
+extension GiftImportView {
+    struct Figure: Sendable {
+        let label: String
+        let count: String
+        var detail: String?
+    }
+
+    struct Fund: Sendable {
+        let name: String
+        let label: String
+        let detail: String
+        let options: [DonorsOption]
+    }
+
+    /// Answers all open rows of a doubt.
+    struct Shortcut: Sendable {
+        let name: String
+        let value: String
+        let text: String
+    }
+
+    struct Plan: Sendable {
+        let figures: [Figure]
+        let fundQuestion: String?
+        let funds: [Fund]
+        let sizeWarning: String?
+        let openTexts: [String]
+        let shortcuts: [Shortcut]
+        let certifications: [DonorsOption]
+        var openLines: [Line] = []
+        var askedLines = ""
+        /// The first day of the books, if some rows are older.
+        var firstDay: String?
+        /// The last closed day, if rows that are no history may fall before it.
+        var closedThrough: String?
+        var earliest = ""
+
+        init?(_ upload: GiftImport, _ visit: DonorsVisit) {
+            guard let forecast = upload.preview.forecast, upload.duplicateOf == nil, upload.preview.questions.isEmpty
+            else { return nil }
+            let text = { (doubt: ImportDoubt) in forecast.open[doubt] == nil ? nil : forecast.text(of: doubt) }
+            figures = Self.figures(forecast)
+            (fundQuestion, sizeWarning) = (text(.funds), text(.size))
+            // Other columns or causes change which rows are known.
+            openTexts = text(.columns) == nil && fundQuestion == nil ? ImportDoubt.ofRows.compactMap(text) : []
+            funds = forecast.funds.map { Self.fund($0, of: upload, visit) }
+            shortcuts = ImportDoubt.ofRows.filter { forecast.open[$0, default: 0] > 1 }.flatMap { doubt in
+                doubt.choices.map { Shortcut(name: "all-\(doubt.name)", value: $0.name, text: doubt.label(ofAll: $0)) }
+            }
+            let chosen = upload.layout?.rules?.certifiedElsewhere.map { $0 ? "yes" : "no" } ?? "unknown"
+            certifications = [
+                ("no", "No. Issue their receipts here, and include them in Gift Aid claims"),
+                ("yes", "Yes. Never certify or claim them again"), ("unknown", "I do not know, or some of them"),
+            ].map { DonorsOption(value: $0, text: $1, isChosen: $0 == chosen) }
+        }
+
+        mutating func note(_ days: ClosedRange<CalendarDate>, firstDay first: CalendarDate?, closed: CalendarDate?) {
+            earliest = DonorsText.day(days.lowerBound)
+            if let first, days.lowerBound < first { firstDay = DonorsText.day(first) }
+            let start = max(days.lowerBound, first ?? days.lowerBound)
+            if let closed, start <= min(closed, days.upperBound) { closedThrough = DonorsText.day(closed) }
+        }
+
+        private static func figures(_ forecast: ImportForecast) -> [Figure] {
+            let rows = { DonorsText.count($0, "row") }
+            let known = [
+                "Not booked again.",
+                forecast.ownCharges > 0 ? "Charged by this site: \(rows(forecast.ownCharges))." : nil,
+                forecast.refunding > 0 ? "With a new refund: \(rows(forecast.refunding))." : nil,
+            ]
+            let all: [(String, Int, String?)] = [
+                ("New", forecast.new, nil), ("Known", forecast.known, known.compactMap(\.self).joined(separator: " ")),
+                ("Probably known", forecast.probablyKnown, nil), ("Replacing", forecast.replacing, nil),
+            ]
+            return all.filter { $0.1 > 0 }.map { Figure(label: $0, count: rows($1), detail: $2) }
+        }
+
+        private static func fund(_ fund: ImportForecast.Fund, of upload: GiftImport, _ visit: DonorsVisit) -> Fund {
+            let chosen = upload.cause(of: fund) ?? fund.suggestion ?? upload.event
+            return Fund(
+                name: "fund-\(fund.id)",
+                label: fund.label,
+                detail: "\(DonorsText.count(fund.count, "row")), \(MoneyText.short(Money(fund.sum, upload.currency)))",
+                options: visit.overview.events.filter(upload.accepts).map {
+                    DonorsOption(value: $0.id.description, text: $0.details.name, isChosen: $0.id == chosen)
+                }
+            )
+        }
+    }
+}
+
+extension ImportLine {
+    /// What the row is to the books, as a sentence.
+    var standingText: String? {
+        let other = gift.map { gift in
+            let parts = [gift.donor?.name, MoneyText.short(gift.money), DonorsText.day(gift.date), gift.cause]
+            return (parts + [gift.reference]).compactMap(\.self).joined(separator: " · ")
+        }
+        return switch standing {
+        case .new: "New."
+        case .known: isOwnCharge ? "Known: this site has made the charge." : "Known."
+        case .probablyKnown where resemblesDeposit:
+            "Probably known as a deposit of cheques or cash that you have recorded."
+        case .probablyKnown: "Probably known as: \(other ?? "a gift that has been deleted")"
+        case .replacing: "\(outcome == .gift ? "Replacing" : "Voiding"): \(other ?? "a gift that has been deleted")"
+        case nil: nil
+        }
+    }
+
+    var answerOptions: [DonorsOption] {
+        guard let doubt else { return [] }
+        let isGift = outcome == .gift
+        return doubt.choices.filter { isGift || doubt != .replacing || $0 != .book }.map { choice in
+            let text =
+                switch (doubt, choice) {
+                case (.probablyKnown, .skip):
+                    isGift ? "It is in the books already" : "It is this gift: record its refund"
+                case (.probablyKnown, _): isGift ? "It is not in the books yet: book it" : "It is another payment"
+                case (.replacing, .replace): isGift ? "Void that gift, and book this row" : "Void that gift"
+                case (.replacing, .skip): "Keep that gift, and leave out this row"
+                case (.replacing, _): "Keep that gift, and book this row too"
+                case (.giftAid, .skip): "It is Gift Aid: leave it out"
+                case (.giftAid, _): "It is a gift: book it"
+                case (_, .deduct): "It is a refund of the gift"
+                default: "It is no refund: keep the gift"
+                }
+            return DonorsOption(value: choice.name, text: text, isChosen: choice == answer)
+        }
+    }
+}
+
+extension ImportDoubt {
+    fileprivate func label(ofAll answer: ImportAnswer) -> String {
+        switch (self, answer) {
+        case (.probablyKnown, .skip): "All others are known"
+        case (.probablyKnown, _): "All others are new"
+        case (.replacing, .replace): "All others void their gifts"
+        case (.replacing, .skip): "All others leave their gifts alone"
+        case (.replacing, _): "All others are further gifts"
+        case (.giftAid, .skip): "All others are Gift Aid"
+        case (.giftAid, _): "No others are Gift Aid"
+        case (_, .deduct): "All others are refunds"
+        default: "No others are refunds"
+        }
+    }
+}

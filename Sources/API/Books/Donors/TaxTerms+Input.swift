@@ -1,0 +1,45 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIKit
+internal import APIPlatform
+
+/// The members of the API and the fields of the partial `tax-terms-fields`, wherever staff record a gift.
+extension TaxTerms {
+    private static let benefitRule = TextRule.text(1...benefitCharacters)
+
+    @Sendable static func read(_ body: inout Body) -> TaxTerms {
+        let value = IntegerRule(range: 0...OfflineGift.maxAmount, unit: "minor units")
+        return TaxTerms(
+            benefit: body.alternative("benefit", benefitRule, "What the donor received. It needs `valueReceived`."),
+            valueReceived: body.alternative("valueReceived", value, "The market value of `benefit`.") ?? 0,
+            isDeductible: !body.optional("noTaxReceipt", .rareFlag, or: false, "True if no part is deductible.")
+        )
+    }
+
+    static func read(from form: inout Form, in currency: Currency) -> TaxTerms {
+        let earlier = form.faults.count
+        let terms = TaxTerms(
+            benefit: form.optional("benefit", "What the donor received", benefitRule),
+            valueReceived: form.amount("valueReceived", "Value received", in: currency, allowingZero: true) ?? 0,
+            isDeductible: !form.isTicked("noTaxReceipt")
+        )
+        guard form.faults.count == earlier else { return terms }
+        if terms.valueReceived > 0, terms.benefit == nil {
+            form.refuse("benefit", "What the donor received", "Please describe it: the receipt must name it.")
+        } else if terms.valueReceived == 0, terms.benefit != nil {
+            form.refuse("valueReceived", "Value received", "Please enter what it is worth, or remove its description.")
+        }
+        return terms
+    }
+
+    /// Whether the fields must be shown unfolded.
+    static func areStated(in form: Form) -> Bool {
+        form.text("benefit") != nil || form.text("valueReceived") != nil || form.isTicked("noTaxReceipt")
+    }
+
+    func suggest(in form: inout Form, _ currency: Currency) {
+        form.suggest(benefit, for: "benefit")
+        form.suggest(valueReceived > 0 ? MoneyText.plain(Money(valueReceived, currency)) : nil, for: "valueReceived")
+        form.suggest(isDeductible ? nil : "yes", for: "noTaxReceipt")
+    }
+}

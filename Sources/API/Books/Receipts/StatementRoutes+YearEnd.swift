@@ -1,0 +1,145 @@
+internal import APIGiving
+package import APIKit
+package import APIPlatform
+internal import Hummingbird
+internal import PDF
+
+extension StatementRoutes {
+    static let yearEndRunning = ProblemKind("year-end-running", 409, "A task of this year end is running.")
+    static let yearEndChanged = ProblemKind("year-end-changed", 409, "The letters have changed since that revision.")
+    private static let file = QueryParameter<IntegerRule>(
+        "file",
+        .integer(1...10_000),
+        "A file has \(YearlyStatements.lettersPerFile) letters. Defaults to the first."
+    )
+
+    var ofYearEnd: [Route] {
+        [
+            Route(
+                .get(Endpoint.startYearEnd.path),
+                "Returns what the donors of a tax year lack, as its last task found it. For managers.",
+                for: .users(foreign: 403),
+                query: [Self.year],
+                reply: .value(YearEndSchemas.state)
+            ) { call in try await yearEnd(call) },
+            Route(
+                .startYearEnd,
+                "Starts a task of a year end. For managers.",
+                details: """
+                    `check` lists what donors lack. `issue` also issues it, and mails it or prepares a letter. \
+                    `confirm-post` notes that the letters are in the post.
+                    """,
+                for: .users(foreign: 403),
+                key: .optional,
+                body: YearEndSchemas.request,
+                reply: .recorded(YearEndSchemas.state, statuses: [202]),
+                problems: [Self.yearEndRunning, Self.yearEndChanged, .organizationHidden, .upgradeNotFinished]
+            ) { call in
+                try await platform.statements
+                    .start(
+                        call.body,
+                        of: call.id("id"),
+                        by: call.user(),
+                        once: call.key,
+                        answer: YearEndSchemas.started
+                    )
+            },
+            Route(
+                .get(Endpoint.startYearEnd.path + "/donors"),
+                "Lists the donors of a year end who lack something. For managers.",
+                for: .users(foreign: 403),
+                query: [Self.year],
+                reply: .page(YearEndSchemas.donor)
+            ) { call in try await platform.statements.donors(of: yearEnd(call), call.page, for: call.user()) },
+            Route(
+                .yearEndLetters,
+                "Returns the letters of a year end as one file, each in its donor's language. For managers.",
+                for: .users(foreign: 403),
+                query: [Self.year, Self.file, PDFRoutes.size],
+                reply: .paper,
+                problems: [PDFRoutes.noFonts]
+            ) { call in try await letters(call) },
+        ]
+    }
+
+    private func yearEnd(_ call: Call<Void>) async throws -> YearEnd {
+        let year = try call.parameter(Self.year).map { Int($0) }
+        return try await platform.statements.yearEnd(year, of: call.id("id"), for: call.user())
+    }
+
+    private func letters(_ call: Call<Void>) async throws -> PDFFile {
+        let (state, file) = (try await yearEnd(call), Int(try call.parameter(Self.file) ?? 1))
+        var documents: [Document] = []
+        for letter in try await platform.statements.letters(of: state, file: file, for: call.user()) {
+            let size = try call.parameter(PDFRoutes.size) ?? documents.first?.size
+            documents.append(try await letter.documents.document(in: letter.language, size: size, platform))
+        }
+        return try await printer.print(Document(letters: documents), as: "letters-\(state.year)-\(file)", call.context)
+    }
+}
+
+enum YearEndSchemas {
+    @Sendable static func request(_ body: inout Body) -> YearEnd.Request {
+        YearEnd.Request(
+            body.required("task", .choice(YearEnd.Task.self)),
+            year: Int(body.required("year", StatementRoutes.years)),
+            revision: body.optional("revision", revision, "For `confirm-post`: the one whose letters were printed.")
+                .map { UInt64($0) }
+        )
+    }
+
+    static let revision = IntegerRule.integer(0...1_000_000_000_000)
+
+    static func started(_ new: YearEnd) -> RecordedResponse {
+        state.recorded(new, status: 202, location: "/v1/organizations/\(new.organization)/year-end?year=\(new.year)")
+    }
+
+    static let state = ResponseSchema<YearEnd>("YearEnd", progress + counts)
+
+    private static let progress: [ResponseSchema<YearEnd>.Member] = [
+        .integer("year") { Int64($0.year) },
+        .choice("status", ["unchecked", "running", "finished"]) {
+            $0.step == 0 ? "unchecked" : $0.isFinished ? "finished" : "running"
+        },
+        .choice("task", YearEnd.Task.allCases.map(\.name)) { $0.task.name },
+        .integer("revision") { Int64(clamping: $0.step) }, .time("updatedAt") { $0.updatedAt },
+        .member("totals", .list(of: totals), "From the statements to the books, by currency.") { $0.totals },
+    ]
+
+    private static let counts: [ResponseSchema<YearEnd>.Member] = YearEnd.Count.allCases.map { count in
+        .integer(count.name) { Int64($0[count]) }
+    }
+
+    private static let totals = ResponseSchema<YearEndTotals>(
+        "YearEndTotals",
+        [
+            .currency("currency") { $0.currency }, .integer("stated", "The sum of the statements.") { $0.stated },
+            .integer("returned", "The refunds and chargebacks that they deduct.") { $0.returned },
+            .integer("unnamed", "The gifts without a donor's name.") { $0.unnamed },
+            .integer("history", "The gifts from before the books' first day.") { $0.history },
+            .integer("bookedInOtherYears", "Other years' gifts booked in this one, less the reverse.") { $0.elsewhen },
+            .integer("booked", "The gifts in the books.") { $0.booked },
+        ]
+    )
+
+    static let donor = ResponseSchema<(row: YearEndRow, donor: Donor?)>(
+        "YearEndDonor",
+        [
+            .id("donorId") { $0.row.donor }, .text("name", .orNull) { $0.donor?.name },
+            .choice("statement", YearEndRow.Statement.allCases.map(\.name)) { $0.row.statement.name },
+            .integer("taxReceipts", "Those still to be issued or delivered.") { Int64($0.row.receipts) },
+            .integer("blockedGifts", "Their tax receipts need an address, a signature or other details.") {
+                Int64($0.row.blockedGifts)
+            },
+            .choice("channel", Receipt.Delivery.allCases.map(\.name)) { $0.row.channel.name },
+            .flag("letterReady") { $0.row.hasLetter },
+        ]
+    )
+}
+
+extension YearEnd.Task: NamedCase {}
+
+extension Endpoint {
+    package static let startYearEnd = Endpoint.post("/v1/organizations/{id}/year-end")
+    package static let yearEndLetters = Endpoint.get("/v1/organizations/{id}/year-end/letters")
+}

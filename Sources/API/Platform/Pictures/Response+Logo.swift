@@ -1,0 +1,13 @@
+package import APIKit
+internal import HTTPTypes
+package import Hummingbird
+
+extension Response {
+    package init(logo png: [UInt8], cacheControl: String, _ budget: MemoryBudget) throws {
+        self.init(
+            status: .ok,
+            headers: [.contentType: "image/png", .cacheControl: cacheControl, .xContentTypeOptions: "nosniff"],
+            body: try ResponseBody.counted(ByteBuffer(bytes: png), against: budget)
+        )
+    }
+}

@@ -1,0 +1,77 @@
+internal import DomainAccounts
+internal import DomainCalendar
+package import DomainCore
+internal import DomainDonations
+internal import DomainDonors
+internal import KVStore
+
+/// A claim is income on the day on which it is made, and receivable until HMRC pays it.
+extension GiftAid {
+    /// Records or corrects HMRC's payment of a claim. Idempotent.
+    ///
+    /// - Parameters:
+    ///   - day: Nil if the claim is not paid after all.
+    ///   - amount: In pence. Nil for what was claimed. A difference, such as interest, is booked as Gift Aid.
+    /// - Throws: `invalid`, `claim-withdrawn` or `upgrade-not-finished`.
+    package func setPaid(_ id: GiftAidClaimID, on day: CalendarDate?, amount: Int64?) async throws -> GiftAidClaim {
+        try await services.database.transact { txn in
+            try await authorizeChange(in: txn)
+            guard txn.level >= .wholeBooks else { throw DomainError.upgradeNotFinished }
+            let old = try await txn.giftAidSchedule(id, of: organization)
+            if old.claim.isWithdrawn { throw DomainError(.conflict, "claim-withdrawn", "The claim is withdrawn.") }
+            let zone = try await txn.bookZone(of: organization)
+            let (claimed, today) = (zone.date(at: old.claim.createdAt), zone.date(at: try await txn.now()))
+            if let day, day < claimed || day > today.adding(days: 1) {
+                throw DomainError.invalid(
+                    "/date",
+                    "out-of-range",
+                    "must be a day from the claim's, \(claimed), to today"
+                )
+            }
+            if let amount, !(0...OfflineGift.maxAmount).contains(amount) {
+                throw DomainError.invalid("/amount", "out-of-range", "must be from 0 to \(OfflineGift.maxAmount) pence")
+            }
+            var new = old
+            (new.claim.paidOn, new.claim.paid) = (day, day == nil ? nil : amount ?? old.claim.due)
+            if new == old { return old.claim }
+            try await txn.save(new, replacing: old)
+            try await txn.book(new.claim)
+            try await log(
+                ActivityAction("gift-aid-paid", "changed the payment of a Gift Aid claim"),
+                id.rawValue,
+                in: txn
+            )
+            return new.claim
+        }.value
+    }
+}
+
+extension GiftAidClaim {
+    /// What HMRC owes for it, in pence.
+    package var due: Int64 { tax - overclaimedTax }
+
+    func bookLines(in zone: NamedTimeZone) -> [BookLine] {
+        if isWithdrawn { return [] }
+        let money = Money(due, GiftAidChoice.currency)
+        var line = BookLine(.giftAid, money, in: .receivable, on: zone.date(at: createdAt))
+        line.reference = "Claim \(id.rawValue)"
+        guard let paidOn, let paid else { return [line] }
+        return [
+            line, line.deducting(due, as: .giftAidPayment, from: .receivable, on: paidOn),
+            line.deducting(due - paid, as: .giftAid, from: .bank, on: paidOn),
+        ]
+    }
+}
+
+extension Transaction {
+    /// A claim from below feature level 5 enters the books with its payment.
+    func book(_ claim: GiftAidClaim) async throws {
+        let organization = claim.organization
+        // A node learns of a new level late, so another may have booked the claim.
+        if level < .wholeBooks, try await get(BookKeys.booking(claim.id.rawValue, of: organization).bytes) == nil {
+            return
+        }
+        let lines = claim.bookLines(in: try await bookZone(of: organization))
+        try await Bookkeeper(of: organization, in: self).book(lines, as: claim.id)
+    }
+}

@@ -1,0 +1,160 @@
+internal import DomainAccounts
+package import DomainCore
+internal import DomainDonations
+package import DomainDonors
+internal import DomainNotifications
+internal import KVStore
+
+/// The documents that one donor should hold for a tax year: a statement, and a tax receipt for each gift that can have
+/// one. Each gift keeps its own receipt, so the register's one key for a gift prevents a second certification.
+struct DonorYear {
+    let donor: Donor
+    private let builder: StatementBuilder
+    private let statement: RegisterTarget
+    private let receipts: [RegisterTarget]
+
+    /// A replacement costs five writes.
+    private static let receiptsPerCommit = 40
+
+    /// Returns nil for a donor without a name, or with nothing left of the year's gifts.
+    ///
+    /// - Throws: `too-many-gifts`.
+    init?(of donor: Donor, year: Int, _ builder: StatementBuilder) async throws {
+        let (draft, gifts) = try await builder.draft(for: donor, year: year, at: .yearEnd)
+        guard donor.name != nil, draft.lines.contains(where: { $0.net > 0 }) else { return nil }
+        var statement = RegisterTarget(draft, of: donor, year: year)
+        // What has gone out stays valid when the donor moves house. What has not yet must reach them.
+        statement.renewal = { issued in
+            let isStale =
+                issued.recipient != draft.recipient || issued.language != draft.language
+                || issued.lines.map(\.isGiftAided) != draft.lines.map(\.isGiftAided)
+            return isStale && issued.language != nil && issued.delivery == nil && !issued.isCorrected ? draft : nil
+        }
+        self.donor = donor
+        self.builder = builder
+        self.statement = statement
+        receipts = try await Self.targets(of: gifts.filter { $0.net.amount > 0 }, from: donor, builder)
+    }
+
+    // MARK: Tax receipts
+
+    private static func targets(
+        of gifts: [ReceivedGift],
+        from donor: Donor,
+        _ builder: StatementBuilder
+    ) async throws -> [RegisterTarget] {
+        let (snapshot, id) = (builder.snapshot, builder.organization)
+        let drafter = try await ReceiptDrafter(of: id, snapshot)
+        guard drafter.settings?.country?.certifiesGifts == true else { return [] }
+        var targets = try await drafter.targets(of: gifts.compactMap(\.offline)).map { ($0, true) }
+
+        // The receipt of a gift that staff have moved to this donor stays its payer's until they correct it.
+        let payers = Set(donor.records.compactMap(\.user))
+        var seen: Set<DonationID> = []
+        let paid = gifts.compactMap { gift -> (id: DonationID, donor: UserID)? in
+            guard let id = gift.donation, let payer = gift.payer, payers.contains(payer) else { return nil }
+            return seen.insert(id).inserted ? (id, payer) : nil
+        }
+        let (donations, own) = (try await snapshot.donations(paid), Set(gifts.map(\.id)))
+        let readers = try await payersWhoMaySeeTheAddress(of: donor, snapshot)
+        for draft in try await drafter.drafts(of: donations) where draft.lines.allSatisfy({ own.contains($0.gift) }) {
+            guard let payer = draft.payer, let paidAt = draft.paidAt else { continue }
+            // Until a guest's pass has expired, whoever typed the mail address can fetch the receipt.
+            let hasPass = payer.isGuest && snapshot.timestamp.instant < paidAt.advanced(by: GuestPass.lifetime)
+            targets.append((RegisterTarget(draft), readers.contains(payer) && !hasPass))
+        }
+        return targets.map { plain, mayShowAddress in
+            var target = plain
+            let known = ReceiptRecipient(
+                name: donor.name,
+                address: mayShowAddress ? donor.details.address : nil,
+                isCompany: donor.details.isCompany
+            )
+            target.issuesFirst = false
+            target.renewal = { issued in
+                // Earlier releases issued official receipts without a signature.
+                let isComplete = issued.servesForTax && issued.obstacle != .signature
+                return isComplete ? nil : drafter.renewed(issued, to: issued.recipient.completed(by: known))
+            }
+            return target
+        }
+    }
+
+    /// A payer can fetch their receipt. Anybody can give under a known donor's name and mail address, so it shows the
+    /// recorded address only to a payer who is the whole donor, or who reads the mailbox that it is sent to.
+    private static func payersWhoMaySeeTheAddress(of donor: Donor, _ snapshot: Snapshot) async throws -> Set<UserID> {
+        var payers: Set<UserID> = []
+        for record in donor.records {
+            guard let user = record.user else { continue }
+            if donor.records.allSatisfy({ $0.user == user }) {
+                payers.insert(user)
+            } else if !record.isEmailCorrected, record.details.email?.lowercased() == donor.details.email?.lowercased(),
+                try await snapshot.user(user).map({ user.isGuest || $0.isEmailConfirmed }) == true
+            {
+                payers.insert(user)
+            }
+        }
+        return payers
+    }
+
+    // MARK: The register
+
+    /// Returns what the register has, or would issue, for the statement and for each gift.
+    func plan() async throws -> (statement: RegisterUpdate.Plan, receipts: [RegisterUpdate.Plan]) {
+        let plans = try await RegisterUpdate([statement] + receipts, of: builder.organization, builder.snapshot).plans
+        return (plans[0], Array(plans.dropFirst()))
+    }
+
+    /// Issues what is missing or outdated, in commits of its own. Idempotent.
+    ///
+    /// - Returns: The statement, and the tax receipts that the donor is to get, oldest first.
+    func issue(in database: Database) async throws -> (statement: Receipt?, receipts: [Receipt]) {
+        let targets = receipts + [statement]
+        var documents: [Receipt?] = []
+        for start in stride(from: 0, to: targets.count, by: Self.receiptsPerCommit) {
+            let batch = Array(targets[start...].prefix(Self.receiptsPerCommit))
+            let update = try await RegisterUpdate(batch, of: builder.organization, builder.snapshot)
+            if let found = update.unchanged {
+                documents += found
+            } else {
+                documents += try await database.transact { try await update.apply(in: $0) }.value
+            }
+        }
+        let valid = documents.compactMap(\.self).filter(\.isValid)
+        let certified = valid.filter { $0.printedForm != nil }
+            .sorted { ($0.lines[0].date, $0.lines[0].gift) < ($1.lines[0].date, $1.lines[0].gift) }
+        return (valid.first { $0.kind == .statement }, certified)
+    }
+}
+
+extension Receipts {
+    /// Returns a donor's statement and their tax receipts of the year, and first issues those that have become possible.
+    ///
+    /// - Throws: `not-found`, `too-many-gifts`, `upgrade-not-finished`.
+    package func documents(ofDonor id: DonorID, from organization: OrganizationID, year: Int) async throws -> [Receipt]
+    {
+        guard database.level >= .yearEnd else { throw DomainError.upgradeNotFinished }
+        let builder = try await StatementBuilder(of: organization, in: database.snapshot())
+        guard let donor = try await builder.snapshot.donor(id, of: organization),
+            let issued = try await DonorYear(of: donor, year: year, builder)?.issue(in: database),
+            let statement = issued.statement
+        else { return [try await self.statement(ofDonor: id, from: organization, year: year)] }
+        return [statement] + issued.receipts
+    }
+}
+
+extension Receipt {
+    /// Whether it certifies its gift, is exported for a prescribed form, or suffices without one.
+    var servesForTax: Bool { isCertifiable || smallGiftForm != nil }
+}
+
+extension ReceiptRecipient {
+    fileprivate func completed(by known: ReceiptRecipient) -> ReceiptRecipient {
+        .init(name: name ?? known.name, address: address ?? known.address, isCompany: isCompany || known.isCompany)
+    }
+}
+
+extension CountryProfile {
+    /// Whether it has a tax receipt, or an export for a prescribed form.
+    fileprivate var certifiesGifts: Bool { form != nil || !requiredFields.isEmpty }
+}

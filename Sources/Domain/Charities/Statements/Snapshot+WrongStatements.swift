@@ -1,0 +1,43 @@
+internal import DomainCore
+internal import DomainDonors
+internal import KVStore
+
+extension Snapshot {
+    /// Returns the cancellations of the donors' statements that list a gift which has changed or gone. The next request
+    /// or mailing issues the replacement.
+    func wrongStatements(of donors: [DonorID], _ id: OrganizationID) async throws -> [RegisterTarget] {
+        if donors.isEmpty { return [] }
+        var (targets, seen): ([RegisterTarget], Set<DonorID>) = ([], [])
+        for (named, donor) in zip(donors, try await self.donors(donors, of: id)) {
+            for record in donor?.records.map(\.id) ?? [named] where seen.insert(record).inserted {
+                let prefix = ReceiptKeys.statements(ofDonor: record.rawValue, of: id)
+                for try await stored in all(Receipt.latest, under: prefix) where stored.record.isValid {
+                    if try await isCorrect(stored.record, for: donor) { continue }
+                    targets.append(RegisterTarget(withdrawing: stored.record.latestKeys[0]))
+                }
+            }
+        }
+        return targets
+    }
+
+    /// - Parameter donor: Nil if they are deleted. Their statement stays valid while its gifts do.
+    private func isCorrect(_ statement: Receipt, for donor: Donor?) async throws -> Bool {
+        guard var filter = statement.period?.filter else { return true }
+        filter.donor = donor?.id.rawValue
+        let reader = try await GiftReader(of: statement.organization, in: self, details: .returns)
+        let gifts =
+            try await donor == nil ? reader.gifts(withIDs: statement.lines.map(\.gift)) : reader.all(filter).collect()
+        let lines = Dictionary(gifts.filter { !$0.isVoid }.map { ($0.id, ReceiptLine($0)) }) { first, _ in first }
+        return statement.lines.allSatisfy { lines[$0.gift]?.agrees(with: $0) == true }
+    }
+}
+
+extension RegisterTarget {
+    /// A statement also supersedes those of the records that were merged into its donor.
+    init(_ statement: Receipt, of donor: Donor, year: Int) {
+        self.init(statement)
+        keys += donor.records.filter { $0.id != donor.id }.map {
+            ReceiptKeys.statements(ofDonor: $0.id.rawValue, of: statement.organization).appending(UInt64(year))
+        }
+    }
+}

@@ -1,0 +1,144 @@
+internal import DomainAccounts
+internal import DomainCalendar
+package import DomainCore
+package import DomainDonations
+internal import DomainDonors
+internal import DomainEvents
+internal import DomainNotifications
+package import KVStore
+
+/// The only maker of annual statements. It decides a gift's day, its tax year and its figures.
+///
+///     a donor record's gifts ─▶ draft(for:year:) ─▶ the register
+///     a user's own payments  ─▶ paidGifts        ─▶ their own copy, and that of their anonymous gifts
+struct StatementBuilder {
+    let organization: OrganizationID
+    let identity: OrganizationIdentity?
+    let snapshot: Snapshot
+    private let letterhead: Letterhead
+
+    init(of organization: OrganizationID, in snapshot: Snapshot) async throws {
+        self.organization = organization
+        self.snapshot = snapshot
+        identity = try await snapshot.identity(of: organization)
+        letterhead = try await snapshot.letterhead(of: identity)
+    }
+
+    func period(_ year: Int) -> StatementPeriod {
+        StatementPeriod(year, of: identity?.profile, now: snapshot.timestamp.instant)
+    }
+
+    func year(of line: ReceiptLine) -> Int { (identity?.profile.taxYearStart ?? .january).year(of: line.date) }
+
+    /// Omits void gifts. Online gifts are dated in the organization's time zone or, if it has none, in their event's.
+    func lines(of all: [ReceivedGift]) async throws -> [(gift: ReceivedGift, line: ReceiptLine)] {
+        let gifts = all.filter { !$0.isVoid }
+        let events = identity?.profile.timeZone == nil ? try await snapshot.statementEvents(gifts.map(\.event)) : [:]
+        return gifts.map { gift in
+            let zone = gift.source == .online ? events[gift.event]?.details.timeZone : nil
+            var line = ReceiptLine(gift, date: zone.map { NamedTimeZone(storedOrUTC: $0).date(at: gift.createdAt) })
+            let payer = gift.taxFacts(payerName: nil).payer
+            if payer.isCompany { line.company = payer.name }
+            return (gift, line)
+        }
+    }
+
+    func statement(_ year: Int, of subject: UInt64, to recipient: ReceiptRecipient, _ lines: [ReceiptLine]) -> Receipt {
+        let lines = lines.sorted { ($0.date, $0.gift) < ($1.date, $1.gift) }
+        var draft = Receipt(.statement, subject, of: organization, from: letterhead, to: recipient, lines: lines)
+        draft.period = period(year)
+        return draft
+    }
+
+    /// Returns the statement of a donor record and those that were merged into it, and its gifts.
+    ///
+    /// - Throws: `too-many-gifts`.
+    func draft(for donor: Donor, year: Int, at level: FeatureLevel) async throws -> (Receipt, [ReceivedGift]) {
+        var filter = period(year).filter
+        filter.donor = donor.id.rawValue
+        var found: [(gift: ReceivedGift, line: ReceiptLine)] = []
+        try await GiftReader(of: organization, in: snapshot, details: .returns).all(filter).forEachPage { gifts in
+            found += try await lines(of: gifts).filter { self.year(of: $0.line) == year }
+            guard found.count <= YearlyStatement.lineLimit else { throw DomainError.tooManyStatementLines }
+        }
+        let gifts = found.map(\.gift)
+        let aided = level >= .yearEnd ? try await snapshot.giftAided(among: gifts, from: donor, to: organization) : []
+        for index in found.indices { found[index].line.isGiftAided = aided.contains(gifts[index].id) }
+        var draft = statement(year, of: donor.id.rawValue, to: ReceiptRecipient(donor), found.map(\.line))
+        draft.donor = donor.id
+        if level >= .yearEnd { draft.language = try await snapshot.language(of: donor, in: organization) }
+        try draft.checkSize()
+        return (draft, gifts)
+    }
+}
+
+/// One cause's share of a donation, as its payer's statements list it.
+package struct PaidGift: Sendable {
+    package let donation: Stored<Donation>
+    package let line: ReceiptLine
+}
+
+extension Snapshot {
+    /// Returns the settled gifts that some users have made since a time, by organization. Some may be older.
+    func paidGifts(
+        by payers: [UserID],
+        to wanted: OrganizationID?,
+        since: Instant
+    ) async throws -> [(builder: StatementBuilder, gifts: [PaidGift])] {
+        var donations: [Stored<Donation>] = []
+        for payer in payers {
+            for try await stored in ListCursor({ try await self.donations(of: payer, $0) }) {
+                // The list is in the order in which payments began, and a charge can come much later.
+                let made = stored.record.made ?? stored.version.instant
+                if made.advanced(by: .seconds(31 * 86_400)) < since { break }
+                if stored.record.status == .succeeded { donations.append(stored) }
+            }
+        }
+        var byLeg: [UInt64: Stored<Donation>] = [:]
+        for stored in donations { for leg in stored.record.legs { byLeg[leg.transfer.rawValue] = stored } }
+        let events = Array(try await statementEvents(donations.flatMap { $0.record.legs.map(\.event) }).values)
+        var found: [(builder: StatementBuilder, gifts: [PaidGift])] = []
+        for id in Set(events.map(\.organizationID)).sorted() where id == wanted ?? id {
+            let builder = try await StatementBuilder(of: id, in: self)
+            let gifts = try await GiftReader(of: id, among: events, in: self, details: .returns).gifts(of: donations)
+            let paid = try await builder.lines(of: gifts).compactMap { gift, line in
+                byLeg[gift.id].map { PaidGift(donation: $0, line: line) }
+            }
+            found.append((builder, paid.sorted(by: PaidGift.isEarlier)))
+        }
+        return found
+    }
+
+    /// Returns what a user has paid to all organizations in a span of time, oldest first.
+    package func paidGifts(by user: UserID, during span: Range<Instant>) async throws -> [PaidGift] {
+        try await paidGifts(by: [user], to: nil, since: span.lowerBound).flatMap(\.gifts)
+            .filter { span.contains($0.donation.paidAt) }.sorted(by: PaidGift.isEarlier)
+    }
+
+    func statementEvents(_ ids: [EventID]) async throws -> [EventID: Event] {
+        try await events(Set(ids).sorted()).compactMap(\.self).reduce(into: [:]) { $0[$1.id] = $1 }
+    }
+}
+
+extension PaidGift {
+    fileprivate static func isEarlier(_ a: PaidGift, _ b: PaidGift) -> Bool {
+        (a.donation.paidAt, a.donation.record.id, a.line.gift) < (b.donation.paidAt, b.donation.record.id, b.line.gift)
+    }
+}
+
+extension Receipt {
+    /// Leaves room for the numbers and times that the register adds.
+    func checkSize() throws {
+        guard encoded.count <= TransactionLimits.valueBytes - (16 << 10) else {
+            throw DomainError.tooManyStatementLines
+        }
+    }
+}
+
+extension DomainError {
+    static let tooManyStatementLines = DomainError(
+        .conflict,
+        "too-many-gifts",
+        "A statement has room for \(YearlyStatement.lineLimit) gifts."
+    )
+}

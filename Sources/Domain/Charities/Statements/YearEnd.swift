@@ -1,0 +1,243 @@
+package import DomainCore
+package import DomainDonors
+package import KVStore
+
+extension FeatureLevel {
+    /// Year ends, and a document's language and delivery.
+    package static let yearEnd: FeatureLevel = 5
+}
+
+/// What an organization's donors lack for one tax year, as a job last found it. Pages read only this and its rows.
+///
+///     check, issue:  clearing ─▶ collecting the year's gifts ─▶ reviewing each donor ─▶ finished
+///     confirmPost:   confirming each letter ─▶ finished
+///
+/// It knows nothing of anonymous donors. A ``StatementMailing`` sends their statements afterwards.
+package struct YearEnd: Record, Hashable {
+    /// The raw values are persisted.
+    package enum Task: UInt64, Hashable, Sendable, CaseIterable {
+        /// Only finds out what is lacking.
+        case check = 1
+        /// Also issues it, and mails it or prepares its letter.
+        case issue = 2
+        /// Notes that the letters are in the post.
+        case confirmPost = 3
+
+        package var name: String { self == .confirmPost ? "confirm-post" : "\(self)" }
+    }
+
+    package struct Request: Sendable {
+        let task: Task
+        let year: Int
+        /// The ``YearEnd/step`` whose letters were printed. Required to confirm them.
+        let revision: UInt64?
+
+        package init(_ task: Task, year: Int, revision: UInt64?) {
+            (self.task, self.year, self.revision) = (task, year, revision)
+        }
+    }
+
+    enum Phase: UInt64, Hashable, Sendable {
+        case clearing = 1
+        case collecting = 2
+        case reviewing = 3
+        case confirming = 4
+        case finished = 5
+    }
+
+    /// Numbers of donors, except ``taxReceipts``. The raw values are indexes into the stored list.
+    package enum Count: Int, Sendable, CaseIterable {
+        /// Those with a named gift in the year. Until they are reviewed, it includes those who got everything back.
+        case donors
+        case reviewed
+        /// They lack something that can be mailed.
+        case toMail
+        /// They lack something that must be issued and then posted.
+        case toPost
+        /// Their letter is ready to print.
+        case letters
+        case mailed
+        case posted
+        /// The tax receipts that are still to be issued.
+        case taxReceipts
+        /// They have a gift whose tax receipt needs something from staff, or too many gifts for a statement.
+        case blocked
+
+        package var name: String { "\(self)" }
+    }
+
+    package let organization: OrganizationID
+    package let year: Int
+    package internal(set) var task = Task.check
+    var phase = Phase.finished
+    /// The number of completed steps, over all tasks. Zero before the first check.
+    package internal(set) var step: UInt64 = 0
+    var cursor: [UInt8]?
+    var author: UserID
+    package internal(set) var updatedAt: Instant
+    /// The start of a mailing from before statements noted their delivery.
+    var earlierMailing: Instant?
+    var counts = [UInt64](repeating: 0, count: Count.allCases.count)
+    /// By currency.
+    package internal(set) var totals: [YearEndTotals] = []
+    package var unknownFields = UnknownFields()
+
+    package var isFinished: Bool { phase == .finished }
+
+    /// A task that has stalled can be replaced.
+    package func isStalled(at now: Instant) -> Bool { now >= updatedAt.advanced(by: .seconds(600)) }
+
+    package internal(set) subscript(count: Count) -> Int {
+        get { Int(clamping: counts[count.rawValue]) }
+        set { counts[count.rawValue] = UInt64(clamping: newValue) }
+    }
+
+    init(_ organization: OrganizationID, year: Int, by author: UserID, at now: Instant) {
+        self.organization = organization
+        self.year = year
+        self.author = author
+        updatedAt = now
+    }
+
+    mutating func changeTotals(of currency: Currency, _ change: (inout YearEndTotals) -> Void) {
+        let index = totals.firstIndex { $0.currency >= currency } ?? totals.count
+        if totals[index...].first?.currency != currency { totals.insert(YearEndTotals(currency), at: index) }
+        change(&totals[index])
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        organization = try reader.id(1)
+        year = Int(try reader.signed(2))
+        task = try reader.choice(3)
+        phase = try reader.choice(4)
+        step = try reader.number(5)
+        cursor = try reader.bytes(ifPresent: 6)
+        author = try reader.id(7)
+        updatedAt = try reader.instant(8)
+        earlierMailing = try reader.instant(ifPresent: 9)
+        counts = try reader.numbers(10)
+        totals = try reader.records(11)
+        guard counts.count >= Count.allCases.count else { throw RecordError("field 10 lacks a count") }
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.id(1, organization)
+        writer.signed(2, Int64(year))
+        writer.choice(3, task)
+        writer.choice(4, phase)
+        writer.number(5, step)
+        writer.bytes(6, cursor)
+        writer.id(7, author)
+        writer.instant(8, updatedAt)
+        writer.instant(9, earlierMailing)
+        writer.numbers(10, counts)
+        writer.records(11, totals)
+    }
+
+    var key: DomainKey { Self.key(organization, year: year) }
+
+    /// The prefix of ``queue`` and ``list``.
+    var rows: DomainKey { StatementMailing.prefix(organization).appending(byte: 3).appending(UInt64(year)) }
+    /// The donors who are still to be reviewed.
+    var queue: DomainKey { rows.appending(byte: 0) }
+    /// The donors who need something.
+    var list: DomainKey { rows.appending(byte: 1) }
+
+    static func key(_ organization: OrganizationID, year: Int) -> DomainKey {
+        StatementMailing.prefix(organization).appending(byte: 2).appending(UInt64(year))
+    }
+}
+
+/// Leads from a year's statements to the gifts in its books, in minor units:
+/// `stated + returned + unnamed - history + elsewhen == booked`.
+package struct YearEndTotals: Record, Hashable {
+    package let currency: Currency
+    /// The sum of all donors' statements.
+    package internal(set) var stated: Int64 = 0
+    /// The refunds and chargebacks that these deduct.
+    package internal(set) var returned: Int64 = 0
+    /// The gifts that are anonymous, or whose donor is deleted.
+    package internal(set) var unnamed: Int64 = 0
+    /// The gifts from before the books' first day.
+    package internal(set) var history: Int64 = 0
+    package internal(set) var booked: Int64 = 0
+    package var unknownFields = UnknownFields()
+
+    /// The gifts of other years that are booked in this one, less the reverse.
+    package var elsewhen: Int64 {
+        Int64(clamping: Int128(booked) + Int128(history) - Int128(stated) - Int128(returned) - Int128(unnamed))
+    }
+
+    init(_ currency: Currency) { self.currency = currency }
+
+    mutating func add(_ amount: Int64, to sum: WritableKeyPath<Self, Int64>) {
+        self[keyPath: sum] = Int64(clamping: Int128(self[keyPath: sum]) + Int128(amount))
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        let money = try reader.money(1)
+        (currency, stated) = (money.currency, money.amount)
+        returned = try reader.signed(2)
+        unnamed = try reader.signed(3)
+        history = try reader.signed(4)
+        booked = try reader.signed(5)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.money(1, Money(stated, currency))
+        writer.signed(2, returned)
+        writer.signed(3, unnamed)
+        writer.signed(4, history)
+        writer.signed(5, booked)
+    }
+}
+
+/// What one donor lacks.
+package struct YearEndRow: Record, Hashable {
+    /// The raw values are persisted.
+    package enum Statement: UInt64, Hashable, Sendable, CaseIterable {
+        case held = 1
+        case missing = 2
+        case outdated = 3
+        /// It is issued, and has not reached the donor.
+        case undelivered = 4
+        case tooLong = 5
+
+        package var name: String { self == .tooLong ? "too-long" : "\(self)" }
+    }
+
+    package let donor: DonorID
+    package internal(set) var statement = Statement.held
+    /// The number of tax receipts that are still to be issued or delivered.
+    package internal(set) var receipts = 0
+    /// The number of gifts whose tax receipt needs the donor's address, or the organization's signature or details.
+    package internal(set) var blockedGifts = 0
+    package internal(set) var channel = Receipt.Delivery.post
+    /// The documents to print, the statement first.
+    var letter: [ReceiptNumber] = []
+    package var unknownFields = UnknownFields()
+
+    package var isLacking: Bool { statement != .held && statement != .tooLong || receipts > 0 }
+
+    package var hasLetter: Bool { isLacking && !letter.isEmpty }
+
+    init(_ donor: DonorID) { self.donor = donor }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        donor = try reader.id(1)
+        statement = try reader.choice(2)
+        receipts = Int(try reader.signed(3))
+        blockedGifts = Int(try reader.signed(4))
+        channel = try reader.choice(5)
+        letter = try reader.receiptNumbers(6)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.id(1, donor)
+        writer.choice(2, statement)
+        writer.signed(3, Int64(receipts))
+        writer.signed(4, Int64(blockedGifts))
+        writer.choice(5, channel)
+        writer.texts(6, letter.map(\.description))
+    }
+}

@@ -1,0 +1,111 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import DomainDonors
+internal import DomainEvents
+internal import DomainNotifications
+internal import KVStore
+
+/// Finds what one donor lacks and, if the year end is to issue it, does so and prepares the mail.
+struct YearEndReviewer {
+    struct Result {
+        var row: YearEndRow
+        var mail: JobChanges?
+        var unissuedReceipts = 0
+        /// The number of lines on the donor's documents.
+        var weight = 0
+    }
+
+    /// Further tax receipts wait for the next mail or letter.
+    private static let maxEnclosures = 100
+
+    let sendsMail: Bool
+    private let issues: Bool
+    private let state: YearEnd
+    private let builder: StatementBuilder
+    private let mailer: StatementMailer
+    private let directory: DonorDirectory
+
+    init(
+        _ state: YearEnd,
+        _ notifier: Notifier,
+        _ receipts: Receipts,
+        _ directory: DonorDirectory,
+        _ run: JobRun
+    ) async throws {
+        let (id, snapshot) = (state.organization, run.snapshot)
+        let isAllowed = try await snapshot.mayPublish(state.author, for: id)
+        let isApproved = try await snapshot.isApproved(id)
+        issues = state.task == .issue && isAllowed
+        sendsMail = issues && isApproved && notifier.settings.hasMail
+        self.state = state
+        self.directory = directory
+        builder = try await StatementBuilder(of: id, in: snapshot)
+        mailer = StatementMailer(builder, year: state.year, by: state.author, notifier, receipts, run)
+    }
+
+    /// Returns nil for a donor who has gone, or has been merged into another, since the gifts were collected.
+    func review(_ id: DonorID) async throws -> Result? {
+        let snapshot = builder.snapshot
+        guard let donor = try await snapshot.donor(id, of: state.organization), donor.id == id else { return nil }
+        var result = Result(row: YearEndRow(id))
+        let found: DonorYear?
+        do {
+            found = try await DonorYear(of: donor, year: state.year, builder)
+        } catch let error as DomainError where error.code == DomainError.tooManyStatementLines.code {
+            result.row.statement = .tooLong
+            return result
+        }
+        guard let year = found else { return nil }
+        if mailer.notifier.settings.hasMail, donor.details.email != nil, try await !directory.isBounced(donor, snapshot)
+        {
+            result.row.channel = .mail
+        }
+        let status = try await snapshot.mailStatus(donor.mailTracking)
+        func isHeld(_ document: Receipt) -> Bool { holds(donor, document, lastMail: status) }
+
+        let plan = try await year.plan()
+        result.weight = plan.receipts.count + (plan.statement.document?.lines.count ?? 0)
+        result.row.blockedGifts = plan.receipts.count {
+            $0.document?.smallGiftForm == nil && [.address, .signature, .issuerDetails].contains($0.obstacle)
+        }
+        var unissued = plan.receipts.filter { $0.isNew && $0.document?.servesForTax == true }
+        var statement = plan.statement.isNew ? nil : plan.statement.document
+        var receipts = plan.receipts.filter { !$0.isNew }.compactMap(\.document).filter { $0.printedForm != nil }
+        if issues {
+            (statement, receipts) = try await year.issue(in: mailer.receipts.database)
+            unissued = []
+        }
+        receipts = receipts.filter { $0.isValid && !isHeld($0) }
+        result.unissuedReceipts = unissued.count
+        result.row.receipts = receipts.count + unissued.count { $0.document?.printedForm != nil }
+        guard let statement, statement.isValid else {
+            result.row.statement = plan.statement.replaces ? .outdated : .missing
+            return result
+        }
+        result.row.statement = isHeld(statement) ? .held : .undelivered
+        guard result.row.isLacking, unissued.isEmpty else { return result }
+
+        let enclosures = Array(receipts.prefix(Self.maxEnclosures))
+        if result.row.channel == .post {
+            result.row.letter = ([statement] + enclosures).map(\.issuedNumber)
+        } else if sendsMail {
+            result.mail = try await mailer.mail(statement, enclosing: enclosures, to: donor)
+            (result.row.statement, result.row.receipts) = (.held, receipts.count - enclosures.count)
+        }
+        return result
+    }
+
+    private func holds(_ donor: Donor, _ document: Receipt, lastMail: MailStatus?) -> Bool {
+        guard let issuedAt = document.issuedAt else { return false }
+        if document.delivery == .post { return true }
+        if let lastMail, lastMail.fate.isFailure, lastMail.changedAt >= issuedAt { return false }
+        if document.delivery == .mail || document.isMailed { return true }
+        let day = Duration.seconds(86_400)
+        guard document.kind == .statement else {
+            // The mail about an online gift carries its first receipt.
+            return document.replaces.isEmpty && document.paidAt.map { issuedAt < $0.advanced(by: day * 31) } == true
+        }
+        return document.language == nil && donor.details.email != nil
+            && state.earlierMailing.map { issuedAt < $0.advanced(by: day) } == true
+    }
+}

@@ -1,0 +1,205 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import DomainDonors
+internal import DomainNotifications
+internal import KVStore
+
+/// Advances a ``YearEnd`` by one page.
+struct YearEndStep: Job {
+    static let kind = JobKind(147, "year-end")
+    let organization: OrganizationID
+    let year: Int
+    let step: UInt64
+    var subject: UInt64 { organization.rawValue }
+    var revision: UInt64 { step << 16 | UInt64(year) }
+    var unknownFields = UnknownFields()
+
+    private static let pageSize = 200
+    /// Each mail renders a PDF, and shares its lane with receipts. This many are queued a second.
+    private static let donorsPerStep = 10
+    /// A step ends with the donor who brings its documents or their lines to this, which bounds its commit.
+    private static let weightPerStep = 150
+
+    init(_ yearEnd: YearEnd) { (organization, year, step) = (yearEnd.organization, yearEnd.year, yearEnd.step) }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        organization = try reader.id(1)
+        year = Int(try reader.signed(2))
+        step = try reader.number(3)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.id(1, organization)
+        writer.signed(2, Int64(year))
+        writer.number(3, step)
+    }
+
+    static func handler(_ notifier: Notifier, _ receipts: Receipts, _ donors: DonorDirectory) -> JobHandler {
+        JobHandler.commit(YearEndStep.self) { job, run in
+            let key = YearEnd.key(job.organization, year: job.year)
+            guard let old = try await run.snapshot.record(YearEnd.self, at: key)?.record, old.step == job.step else {
+                return { _ in }
+            }
+            var state = old
+            let changes: JobChanges
+            switch state.phase {
+            case .clearing: changes = try await clear(&state, run)
+            case .collecting: changes = try await collect(&state, run)
+            case .reviewing:
+                let reviewer = try await YearEndReviewer(state, notifier, receipts, donors, run)
+                changes = try await review(&state, reviewer, run)
+            case .confirming: changes = try await confirm(&state, run)
+            case .finished: return { _ in }
+            }
+            (state.step, state.updatedAt) = (state.step + 1, run.now)
+            let (next, due) = (state, state[.mailed] > old[.mailed] ? run.now.advanced(by: .seconds(1)) : run.now)
+            return { txn in
+                // A manager may have restarted a task that had stalled.
+                guard try await txn.record(YearEnd.self, at: key)?.record.step == job.step else { return }
+                try await changes(txn)
+                txn.put(next, at: key)
+                if !next.isFinished { try txn.schedule(YearEndStep(next), at: run.home, due: due) }
+            }
+        }
+    }
+
+    private static func clear(_ state: inout YearEnd, _ run: JobRun) async throws -> JobChanges {
+        let page = try await run.snapshot.entries(under: state.rows, PageRequest(limit: pageSize, after: state.cursor))
+        state.cursor = page.next
+        if page.next == nil { state.phase = .collecting }
+        return { txn in for item in page.items { txn.delete(item.key) } }
+    }
+
+    // MARK: Collecting
+
+    private static func collect(_ state: inout YearEnd, _ run: JobRun) async throws -> JobChanges {
+        let (snapshot, id) = (run.snapshot, state.organization)
+        let builder = try await StatementBuilder(of: id, in: snapshot)
+        // The gifts are read latest first, so the first page and the books agree about a year that is running.
+        if state.cursor == nil { try await addBooks(to: &state, builder) }
+        let page = try await GiftReader(of: id, in: snapshot, details: [.donor, .returns])
+            .page(builder.period(state.year).filter, PageRequest(limit: pageSize, after: state.cursor))
+        state.cursor = page.next
+        if page.next == nil { state.phase = .reviewing }
+        var donors: Set<UInt64> = []
+        for (gift, line) in try await builder.lines(of: page.items) where builder.year(of: line) == state.year {
+            let donor = gift.donor?.name == nil ? nil : gift.donor?.id
+            if let donor, line.net > 0 { donors.insert(donor) }
+            state.changeTotals(of: line.money.currency) { totals in
+                if gift.offline?.isHistory == true { totals.add(line.money.amount, to: \.history) }
+                guard donor != nil else { return totals.add(line.money.amount, to: \.unnamed) }
+                totals.add(line.net, to: \.stated)
+                totals.add(line.money.amount - line.net, to: \.returned)
+            }
+        }
+        let (ids, queue) = (donors.sorted(), state.queue)
+        let new = zip(ids, try await snapshot.entries(at: ids.map { queue.appending($0) })).filter { $1 == nil }.map(
+            \.0
+        )
+        state[.donors] += new.count
+        return { txn in for id in new { txn.put(YearEndRow(DonorID(id)), at: queue.appending(id)) } }
+    }
+
+    private static func addBooks(to state: inout YearEnd, _ builder: StatementBuilder) async throws {
+        let (id, snapshot) = (builder.organization, builder.snapshot)
+        let days = (builder.identity?.profile.taxYearStart ?? .january).days(of: state.year)
+        let calendar = try await BookCalendar(of: id, from: days.lowerBound, in: snapshot)
+        let summary = try await BookSummary(of: BookPeriod(of: id, days: days, calendar, snapshot))
+        for account in summary.accounts where account.account == .gifts {
+            state.changeTotals(of: account.currency) { $0.booked = -account.closing }
+        }
+    }
+
+    // MARK: Reviewing
+
+    private static func review(
+        _ state: inout YearEnd,
+        _ reviewer: YearEndReviewer,
+        _ run: JobRun
+    ) async throws -> JobChanges {
+        let request = PageRequest(limit: donorsPerStep, after: state.cursor)
+        let page = try await run.snapshot.records(YearEndRow.self, under: state.queue, request)
+        state.cursor = page.next
+        var (mails, weight): ([JobChanges], Int) = ([], 0)
+        var (done, listed): ([DomainKey], [(key: DomainKey, row: YearEndRow)]) = ([], [])
+        for (index, id) in page.items.map(\.record.donor).enumerated() {
+            if weight >= weightPerStep {
+                state.cursor = page.places[index - 1]
+                break
+            }
+            done.append(state.queue.appending(id))
+            guard let result = try await reviewer.review(id) else {
+                state[.donors] -= 1
+                continue
+            }
+            let row = result.row
+            weight += result.weight
+            state[.reviewed] += 1
+            state[.taxReceipts] += result.unissuedReceipts
+            if let mail = result.mail {
+                state[.mailed] += 1
+                mails.append(mail)
+            }
+            let isBlocked = row.blockedGifts > 0 || row.statement == .tooLong
+            if isBlocked { state[.blocked] += 1 }
+            if row.isLacking { state[row.hasLetter ? .letters : row.channel == .mail ? .toMail : .toPost] += 1 }
+            if row.isLacking || isBlocked { listed.append((state.list.appending(id), row)) }
+        }
+        if state.cursor == nil {
+            state.phase = .finished
+            if reviewer.sendsMail { mails.append(mailAnonymousStatements(after: state, run)) }
+        }
+        let (outgoing, reviewed, rows) = (mails, done, listed)
+        return { txn in
+            for key in reviewed { txn.delete(key) }
+            for (key, row) in rows { txn.put(row, at: key) }
+            for mail in outgoing { try await mail(txn) }
+        }
+    }
+
+    /// Whether this starts depends only on the time, because the length of a mailing tells the number of its donors.
+    private static func mailAnonymousStatements(after state: YearEnd, _ run: JobRun) -> JobChanges {
+        { txn in
+            var mailing = StatementMailing(state.organization, year: state.year, startedAt: try await txn.now())
+            let last = try await txn.record(StatementMailing.self, at: mailing.key)?.record
+            guard last.map(mailing.mayFollow) ?? true else { return }
+            (mailing.author, mailing.sent) = (state.author, state[.mailed])
+            (mailing.isByDonorRecord, mailing.isPastNamedDonors) = (true, true)
+            if let last {
+                // A statement of the whole year follows one that ended with the day of its mailing.
+                let profile = try await txn.profile(of: state.organization)
+                let ends = [last, mailing].map { StatementPeriod(state.year, of: profile, now: $0.startedAt).isOver }
+                if ends[0] == ends[1] { mailing.changedSince = last.startedAt }
+            }
+            txn.put(mailing, at: mailing.key)
+            try txn.schedule(StatementMailingStep(mailing), at: run.home, due: run.now)
+        }
+    }
+
+    // MARK: Confirming
+
+    /// The rows keep their letters, so that these can be printed again until the next check.
+    private static func confirm(_ state: inout YearEnd, _ run: JobRun) async throws -> JobChanges {
+        let request = PageRequest(limit: donorsPerStep, after: state.cursor)
+        let page = try await run.snapshot.records(YearEndRow.self, under: state.list, request)
+        state.cursor = page.next
+        var rows: [YearEndRow] = []
+        for (index, stored) in page.items.enumerated() where stored.record.hasLetter {
+            var row = stored.record
+            (row.statement, row.receipts) = (.held, 0)
+            rows.append(row)
+            if rows.reduce(0, { $0 + $1.letter.count }) >= weightPerStep {
+                state.cursor = page.places[index]
+                break
+            }
+        }
+        state[.letters] -= rows.count
+        state[.posted] += rows.count
+        if state.cursor == nil { state.phase = .finished }
+        let (posted, id, list) = (rows, state.organization, state.list)
+        return { txn in
+            try await txn.markDelivered(posted.flatMap(\.letter), of: id, by: .post)
+            for row in posted { txn.put(row, at: list.appending(row.donor)) }
+        }
+    }
+}

@@ -1,0 +1,126 @@
+internal import DomainAccounts
+package import DomainCore
+package import DomainDonors
+package import DomainNotifications
+internal import KVStore
+
+/// The year end as an organization's managers use it. It names donors, so the admin role gives no access.
+extension YearlyStatements {
+    /// The most letters in one file.
+    package static let lettersPerFile = 500
+
+    /// - Parameter year: Nil for the one that is running.
+    package func yearEnd(_ year: Int?, of id: OrganizationID, for user: UserID) async throws -> YearEnd {
+        let snapshot = try await snapshot(of: id, for: user)
+        let year = if let year { year } else { currentYear(of: try await snapshot.profile(of: id)) }
+        return try await snapshot.record(at: YearEnd.key(id, year: year))?.record
+            ?? YearEnd(id, year: year, by: user, at: services.now)
+    }
+
+    /// Returns a page of the donors who need something. A deleted one has no record.
+    package func donors(
+        of state: YearEnd,
+        _ request: PageRequest,
+        for user: UserID
+    ) async throws -> Page<(row: YearEndRow, donor: Donor?)> {
+        let snapshot = try await snapshot(of: state.organization, for: user)
+        let page = try await snapshot.records(YearEndRow.self, under: state.list, request).map(\.record)
+        var donors = try await snapshot.donors(page.items.map(\.donor), of: state.organization)[...]
+        return page.map { ($0, donors.removeFirst()) }
+    }
+
+    /// Returns the valid documents of each letter, with its language.
+    ///
+    /// - Parameter file: From 1.
+    package func letters(
+        of state: YearEnd,
+        file: Int,
+        for user: UserID
+    ) async throws -> [(documents: [Receipt], language: Language)] {
+        let (id, snapshot) = (state.organization, try await snapshot(of: state.organization, for: user))
+        let rows = try await snapshot.all(YearEndRow.self, under: state.list).collect().map(\.record)
+            .filter { !$0.letter.isEmpty }.dropFirst((file - 1) * Self.lettersPerFile).prefix(Self.lettersPerFile)
+        let keys = rows.flatMap(\.letter).map { ReceiptKeys.receipt($0, of: id) }
+        let stored: [Stored<Receipt>] = try await snapshot.records(at: keys)
+        var unread = stored[...]
+        var letters: [(documents: [Receipt], language: Language)] = []
+        for (row, donor) in zip(rows, try await snapshot.donors(rows.map(\.donor), of: id)) {
+            let documents = row.letter.map { _ in unread.removeFirst().record }
+            // Without its statement, a letter has no address.
+            guard documents[0].isValid, donor?.id == row.donor, donor?.name != nil else { continue }
+            let language =
+                if let own = documents[0].language { own } else {
+                    try await snapshot.language(of: donor, in: id)
+                }
+            letters.append((documents.filter(\.isValid), language))
+        }
+        return letters
+    }
+
+    /// Starts a task.
+    ///
+    /// - Throws: `invalid`, `not-found`, `forbidden`, `organization-hidden`, `year-end-running`, `year-end-changed`,
+    ///   `upgrade-not-finished`, or a store error.
+    package func start(
+        _ request: YearEnd.Request,
+        of id: OrganizationID,
+        by user: UserID,
+        once key: RequestKey?,
+        answer: (YearEnd) -> RecordedResponse
+    ) async throws -> IdempotentResult {
+        try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
+            try await services.require(.manager, in: id, Actor(user: user, roles: []), txn)
+            guard txn.level >= .yearEnd else { throw DomainError.upgradeNotFinished }
+            if request.task == .issue { try await txn.requireNotHidden(id) }
+            try check(request.year, await txn.profile(of: id))
+            let now = try await txn.now()
+            var state = YearEnd(id, year: request.year, by: user, at: now)
+            if let old = try await txn.record(YearEnd.self, at: state.key) {
+                state = old.record
+            } else {
+                let mailing = StatementMailing.key(id, year: request.year)
+                state.earlierMailing = try await txn.record(StatementMailing.self, at: mailing)?.record.startedAt
+            }
+            try state.begin(request, by: user, at: now)
+            txn.put(state, at: state.key)
+            try txn.schedule(YearEndStep(state), at: Home(of: id), due: services.now)
+            try await txn.recordAction(of: user, for: id)
+            if request.task != .check {
+                let action: ActivityAction = request.task == .issue ? .yearEndIssued : .yearEndPosted
+                try await services.recordActivity(action, by: user, for: id, in: txn)
+            }
+            return answer(state)
+        }
+    }
+
+    private func snapshot(of id: OrganizationID, for user: UserID) async throws -> Snapshot {
+        let snapshot = try await services.database.snapshot()
+        try await services.require(.manager, in: id, Actor(user: user, roles: []), snapshot)
+        return snapshot
+    }
+}
+
+extension YearEnd {
+    @inline(never) fileprivate mutating func begin(_ request: Request, by user: UserID, at now: Instant) throws {
+        guard isFinished || isStalled(at: now) else {
+            throw DomainError(.conflict, "year-end-running", "This year is being worked on. Wait until that is done.")
+        }
+        if request.task == .confirmPost {
+            guard let revision = request.revision else {
+                throw DomainError.invalid("/revision", "required", "must be the one whose letters you have printed")
+            }
+            guard isFinished, step == revision, step > 0 else {
+                throw DomainError(.conflict, "year-end-changed", "The letters have changed. Print them again first.")
+            }
+            phase = .confirming
+        } else {
+            (phase, counts, totals) = (.clearing, Count.allCases.map { _ in 0 }, [])
+        }
+        (task, author, updatedAt, cursor, step) = (request.task, user, now, nil, step + 1)
+    }
+}
+
+extension ActivityAction {
+    fileprivate static let yearEndIssued = ActivityAction("year-end-issued", "issued the documents of a year end")
+    fileprivate static let yearEndPosted = ActivityAction("year-end-posted", "posted the letters of a year end")
+}

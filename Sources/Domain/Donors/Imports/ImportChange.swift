@@ -1,0 +1,157 @@
+internal import DomainCore
+internal import DomainNotifications
+
+/// What one row has changed in the records of others, or one batch in known donors. Undoing reverses these, last first.
+///
+/// The gifts that an import adds need none: they name it.
+struct ImportChange: Record, Hashable {
+    /// A change of an ``ImportedRow``. Later imports count in the same rows, so it is a difference.
+    struct Row: Record, Hashable {
+        let digest: DonorDigest
+        let added: Int64
+        let oldSource: ImportedRow.Source?
+        /// The gift of the new source.
+        let holder: OfflineGiftID?
+        var unknownFields = UnknownFields()
+
+        init(_ digest: DonorDigest, from old: ImportedRow, to new: ImportedRow) {
+            (self.digest, added) = (digest, Int64(new.booked - old.booked))
+            (oldSource, holder) = (old.source, new.source?.gift)
+        }
+
+        init(from reader: inout RecordReader) throws(RecordError) {
+            digest = DonorDigest(bytes: try reader.bytes(1))
+            added = try reader.signed(2)
+            oldSource = try reader.record(ifPresent: 3)
+            holder = try reader.id(ifPresent: 4)
+        }
+
+        func write(to writer: inout RecordWriter) {
+            writer.bytes(1, digest.bytes)
+            writer.signed(2, added)
+            writer.record(3, oldSource)
+            writer.id(4, holder)
+        }
+    }
+
+    /// The row's line, or the one after the batch.
+    let line: Int
+    var gift: OfflineGiftID?
+    var oldRow: DonorDigest?
+    var addedRefunds: [OfflineRefund] = []
+    var isVoided = false
+    var replacement: OfflineGiftID?
+    /// The refunds of the replacement, or else of the gift, after the change.
+    var refunded: Int64 = 0
+    var rows: [Row] = []
+    /// Their earlier details are in their own records, where deleting a donor reaches them.
+    var donors: [DonorID] = []
+    var unknownFields = UnknownFields()
+
+    init(line: Int) { self.line = line }
+
+    func key(in upload: GiftImport) -> DomainKey {
+        DonorKeys.changes(of: upload).appendingNewestFirst(UInt64(2 * line + (donors.isEmpty ? 1 : 0)))
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        line = try reader.tally(1)
+        gift = try reader.id(ifPresent: 2)
+        oldRow = try reader.bytes(ifPresent: 3).map { DonorDigest(bytes: $0) }
+        addedRefunds = try reader.records(4)
+        isVoided = try reader.flag(5)
+        replacement = try reader.id(ifPresent: 6)
+        refunded = try reader.signed(7)
+        rows = try reader.records(8)
+        donors = try reader.numbers(9).map { DonorID($0) }
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.tally(1, line)
+        writer.id(2, gift)
+        writer.bytes(3, oldRow?.bytes)
+        writer.records(4, addedRefunds)
+        writer.flag(5, isVoided)
+        writer.id(6, replacement)
+        writer.signed(7, refunded)
+        writer.records(8, rows)
+        writer.numbers(9, donors.map(\.rawValue))
+    }
+}
+
+/// What a donor's record said before an import taught it something else.
+struct DonorRevision: Record, Hashable {
+    fileprivate static let maxCount = 8
+
+    fileprivate let importID: GiftImportID
+    /// Without name and mail address, which no import changes.
+    fileprivate var details = ContactDetails(name: "")
+    fileprivate var addressAt: Instant?
+    fileprivate var consentAt: Instant?
+    /// The ``ContactDetails/taught`` that the import left.
+    fileprivate var result: UInt64 = 0
+    var unknownFields = UnknownFields()
+
+    fileprivate init(_ record: DonorRecord, before id: GiftImportID) {
+        (importID, details, addressAt, consentAt) = (id, record.details, record.addressAt, record.consentAt)
+        (details.name, details.email) = ("", nil)
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        importID = try reader.id(1)
+        details.address = try reader.text(ifPresent: 2)
+        details.firstName = try reader.text(ifPresent: 3)
+        details.lastName = try reader.text(ifPresent: 4)
+        details.isCompany = try reader.flag(5)
+        details.consent = try reader.flag(ifPresent: 6)
+        details.language = try reader.text(ifPresent: 7).flatMap(Language.init(rawValue:))
+        addressAt = try reader.instant(ifPresent: 8)
+        consentAt = try reader.instant(ifPresent: 9)
+        result = try reader.number(10)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.id(1, importID)
+        writer.text(2, details.address)
+        writer.text(3, details.firstName)
+        writer.text(4, details.lastName)
+        writer.flag(5, details.isCompany)
+        writer.flag(6, details.consent)
+        writer.text(7, details.language?.rawValue)
+        writer.instant(8, addressAt)
+        writer.instant(9, consentAt)
+        writer.number(10, result)
+    }
+}
+
+extension DonorRecord {
+    /// Keeps what an import has replaced. Returns whether this is its first change of the record.
+    mutating func remember(_ old: DonorRecord, before id: GiftImportID) -> Bool {
+        let isFirst = revisions.last?.importID != id
+        if isFirst { revisions = revisions.suffix(DonorRevision.maxCount - 1) + [DonorRevision(old, before: id)] }
+        revisions[revisions.count - 1].result = details.taught
+        return isFirst
+    }
+
+    /// Takes back what an import has taught it, unless somebody has stated something newer.
+    mutating func forget(_ id: GiftImportID) {
+        guard let index = revisions.firstIndex(where: { $0.importID == id }) else { return }
+        var old = revisions.remove(at: index)
+        if index < revisions.count {
+            guard revisions[index].details.taught == old.result else { return }
+            revisions[index].details = old.details
+            (revisions[index].addressAt, revisions[index].consentAt) = (old.addressAt, old.consentAt)
+        } else if details.taught == old.result {
+            (old.details.name, old.details.email) = (details.name, details.email)
+            (details, addressAt, consentAt) = (old.details, old.addressAt, old.consentAt)
+        }
+    }
+}
+
+extension ContactDetails {
+    /// A hash of the details that an import can change.
+    fileprivate var taught: UInt64 {
+        let texts = [address, firstName, lastName, "\(isCompany)", consent.map { "\($0)" }, language?.rawValue]
+        return texts.map { $0 ?? "" }.joined(separator: "\t").donorHash
+    }
+}

@@ -1,0 +1,120 @@
+package import DomainCore
+
+/// The figures of an ``ImportPlan``, for the preview.
+package struct ImportForecast: Record, Hashable {
+    /// A value of the column of funds.
+    package struct Fund: Record, Hashable {
+        static let maxCount = 100
+
+        let number: UInt64
+        package let label: String
+        package internal(set) var count = 0
+        package internal(set) var sum: Int64 = 0
+        /// The cause that has its name.
+        package internal(set) var suggestion: EventID?
+        package var unknownFields = UnknownFields()
+
+        package var id: String { String(number, radix: 36) }
+
+        static func number(of cell: String) -> UInt64 { importHash(cell.foldedWords) }
+
+        init(_ cell: String) { (number, label) = (Self.number(of: cell), String(cell.unicodeScalars.prefix(80))) }
+
+        package init(from reader: inout RecordReader) throws(RecordError) {
+            number = try reader.number(1)
+            label = try reader.text(2)
+            count = try reader.tally(3)
+            sum = try reader.signed(4)
+            suggestion = try reader.id(ifPresent: 5)
+        }
+
+        package func write(to writer: inout RecordWriter) {
+            writer.number(1, number)
+            writer.text(2, label)
+            writer.tally(3, count)
+            writer.signed(4, sum)
+            writer.id(5, suggestion)
+        }
+    }
+
+    /// The rows of each standing. ``known`` includes the next two.
+    package internal(set) var new = 0
+    package internal(set) var probablyKnown = 0
+    package internal(set) var replacing = 0
+    package internal(set) var known = 0
+    package internal(set) var ownCharges = 0
+    /// The known rows that add a refund to their gift.
+    package internal(set) var refunding = 0
+    /// The gifts that confirming it now would add, without replacements.
+    package internal(set) var bookable = 0
+    package internal(set) var bookableSum: Int64 = 0
+    /// The days from the first to the last row that is not known.
+    package internal(set) var days: ClosedRange<CalendarDate>?
+    package internal(set) var funds: [Fund] = []
+    /// The number of rows, funds or columns that lack an answer.
+    package internal(set) var open: [ImportDoubt: Int] = [:]
+    /// The rows that have a question, answered or not.
+    package internal(set) var questioned = 0
+    /// Says which guessed column does not fit its values.
+    var misfit: String?
+    /// The version of the organization's ``ContactBook`` when the comparison began.
+    var bookVersion: UInt64 = 0
+    package var unknownFields = UnknownFields()
+
+    init() {}
+
+    package var openDoubts: [ImportDoubt] { ImportDoubt.allCases.filter { open[$0] != nil } }
+
+    package func text(of doubt: ImportDoubt) -> String {
+        let rows = open[doubt] == 1 ? "1 row" : "\(open[doubt, default: 0]) rows"
+        return switch doubt {
+        case .columns: misfit ?? "A column did not fit its values."
+        case .funds: "The file names funds. Which cause gets each of them?"
+        case .probablyKnown: "Probably in the books already, as a gift or a deposit: \(rows)."
+        case .replacing: "Would void a gift that an earlier import has booked: \(rows)."
+        case .refund: "Money that went out to a donor, which may or may not be a refund: \(rows)."
+        case .giftAid: "Money from HMRC, which may be the payment of a Gift Aid claim: \(rows)."
+        case .size: "More than \(ImportPlan.maxQuestions) rows resemble or change earlier gifts. Divide the file."
+        }
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        (new, probablyKnown, replacing) = (try reader.tally(1), try reader.tally(2), try reader.tally(3))
+        (known, ownCharges, refunding) = (try reader.tally(4), try reader.tally(5), try reader.tally(6))
+        (bookable, bookableSum) = (try reader.tally(7), try reader.signed(8))
+        let ends = try reader.numbers(9).map { CalendarDate(daysSince1970: Int(min($0, 2_000_000))) }
+        if let first = ends.min(), let last = ends.max() { days = first...last }
+        funds = try reader.records(10)
+        for number in try reader.numbers(11) {
+            guard let doubt = ImportDoubt(rawValue: number & 0xFF) else { throw RecordError("field 11 is no doubt") }
+            open[doubt] = Int(number >> 8)
+        }
+        questioned = try reader.tally(12)
+        misfit = try reader.text(ifPresent: 13)
+        bookVersion = try reader.number(14)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        for (field, count) in zip(1..., [new, probablyKnown, replacing, known, ownCharges, refunding, bookable]) {
+            writer.tally(field, count)
+        }
+        writer.signed(8, bookableSum)
+        writer.numbers(9, days.map { [$0.lowerBound, $0.upperBound].map { UInt64($0.daysSince1970) } } ?? [])
+        writer.records(10, funds)
+        writer.numbers(11, open.map { UInt64($1) << 8 | $0.rawValue }.sorted())
+        writer.tally(12, questioned)
+        writer.text(13, misfit)
+        writer.number(14, bookVersion)
+    }
+}
+
+extension GiftImport {
+    /// The cause that the organizer has chosen for a fund.
+    package func cause(of fund: ImportForecast.Fund) -> EventID? { layout?.rules?.funds[fund.number] }
+
+    /// All causes that may get gifts, the import's own first.
+    package var causes: [EventID] {
+        let chosen = layout?.columns[.fund] == nil ? [] : Set(layout?.rules?.funds.map(\.value) ?? [])
+        return [event] + chosen.subtracting([event]).sorted()
+    }
+}

@@ -1,0 +1,54 @@
+internal import DomainCore
+internal import DomainDonations
+internal import DomainPayments
+internal import KVStore
+
+/// Recognizes the rows of a Stripe export that are charges of this site.
+///
+/// It yields no gift, and treats an anonymous gift like any other charge: the row has the payer's name.
+struct OwnCharges {
+    private static let prefixes = ["pi_", "ch_", "py_", "txn_"]
+
+    private let organization: OrganizationID
+    /// The intents of the organization's card gifts, on the days that have been read.
+    private var intents: Set<String> = []
+    private var days: Set<Int> = []
+
+    init(of organization: OrganizationID) { self.organization = organization }
+
+    mutating func lines(among rows: [ImportAnalysis.ReadRow], _ snapshot: Snapshot) async throws -> Set<Int> {
+        let ids: [(line: Int, day: Int, id: String)] = rows.flatMap { row, reading in
+            guard let day = reading.payment?.entry.date.daysSince1970 else { return [(Int, Int, String)]() }
+            return (row.cells ?? []).filter(Self.isStripeID).map { (row.line, day, $0) }
+        }
+        if ids.isEmpty { return [] }
+        let reconciled = try await snapshot.reconciledCharges(among: ids.map(\.id))
+        var lines = Set(ids.filter { reconciled.contains($0.id) }.map(\.line))
+        // Reconciliation follows a charge by hours.
+        let open = ids.filter { !lines.contains($0.line) && $0.id.hasPrefix("pi_") }
+        try await read(Set(open.flatMap { $0.day - 1...$0.day + 1 }).subtracting(days).sorted(), snapshot)
+        lines.formUnion(open.filter { intents.contains($0.id) }.map(\.line))
+        return lines
+    }
+
+    private static func isStripeID(_ cell: String) -> Bool {
+        cell.utf8.count <= 100 && prefixes.contains { cell.utf8.starts(with: $0.utf8) }
+            && cell.utf8.allSatisfy { (0x21...0x7E).contains($0) }
+    }
+
+    /// Reads one period rather than each day, because finding its end takes many requests.
+    private mutating func read(_ unread: [Int], _ snapshot: Snapshot) async throws {
+        guard let first = unread.first, let last = unread.last else { return }
+        days.formUnion(first...last)
+        var filter = ReceivedGiftFilter()
+        (filter.from, filter.to) = (CalendarDate(daysSince1970: max(0, first)), CalendarDate(daysSince1970: last))
+        filter.source = .online
+        var pages = try await GiftReader(of: organization, in: snapshot, details: []).all(filter)
+        while let page = try await pages.nextPage() {
+            let cards = page.items.compactMap(\.online).compactMap { gift in
+                gift.payment.map { (id: $0, payer: gift.donor) }
+            }
+            intents.formUnion(try await snapshot.payments(cards).compactMap(\.record.intent))
+        }
+    }
+}

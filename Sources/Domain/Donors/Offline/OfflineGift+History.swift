@@ -1,0 +1,59 @@
+package import DomainCore
+package import KVStore
+
+extension FeatureLevel {
+    /// The first day of the books, changes to offline gifts, and Gift Aid and the gateway's payouts in the books.
+    package static let wholeBooks: FeatureLevel = 5
+}
+
+/// A gift from before the first day of the books is history: it counts for its donor and its cause, and not as income.
+extension OfflineGift {
+    /// Whether what happened to the gift on a day is in the books.
+    package func isBooked(on day: CalendarDate) -> Bool { historyBefore.map { $0 <= day } ?? true }
+
+    package mutating func observe(firstDay: CalendarDate?) { historyBefore = firstDay.flatMap { date < $0 ? $0 : nil } }
+
+    /// Whether the two differ in more than the first day of the books.
+    package func differsForDonor(from other: OfflineGift?) -> Bool {
+        var same = self
+        same.historyBefore = other?.historyBefore
+        return same != other
+    }
+}
+
+extension RecordView {
+    package func firstDayOfBooks(of organization: OrganizationID) async throws -> CalendarDate? {
+        try await record(ContactBook.self, at: DonorKeys.book(of: organization))?.record.firstDay
+    }
+}
+
+extension OfflineGifts {
+    /// Applies to gifts that are added from now on. ``applyFirstDay(to:of:in:)`` applies it to the others.
+    package func setFirstDay(_ day: CalendarDate?, of organization: OrganizationID, in txn: Transaction) async throws {
+        let key = DonorKeys.book(of: organization)
+        var book = try await txn.record(ContactBook.self, at: key)?.record ?? ContactBook()
+        book.firstDay = day
+        txn.put(book, at: key)
+    }
+
+    package func applyFirstDay(
+        to ids: [OfflineGiftID],
+        of organization: OrganizationID,
+        in txn: Transaction
+    ) async throws {
+        let book = try await DonorBook(of: organization, in: txn, context)
+        let firstDay = try await txn.firstDayOfBooks(of: organization)
+        try await book.update(ids: ids) { $0.observe(firstDay: firstDay) }
+        try await book.save()
+    }
+}
+
+extension Snapshot {
+    /// Returns a page of all offline gifts, in the order of their ids.
+    package func offlineGiftRecords(
+        of organization: OrganizationID,
+        _ page: PageRequest
+    ) async throws -> Page<OfflineGift> {
+        try await records(OfflineGift.self, under: DonorKeys.rows(.offlineGifts, of: organization), page).map(\.record)
+    }
+}

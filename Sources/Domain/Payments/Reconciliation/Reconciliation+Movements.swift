@@ -1,0 +1,147 @@
+internal import DomainAccounts
+package import DomainCore
+package import DomainLedger
+package import KVStore
+
+extension FeatureLevel {
+    /// The ledger begins with its first payment, and the site's charity has the gateway's payouts in its books.
+    static let accountMovements: FeatureLevel = 5
+}
+
+extension Backfill {
+    /// Lists the older entries that the site's charity has to book, and finds the time of the ledger's first payment.
+    static let accountMovements = Backfill("account-movements", since: .accountMovements)
+}
+
+extension Table {
+    static let accountMovements = Table.extended(179)
+}
+
+/// A change of the gateway's balance that belongs to no payment, such as a payout or an account fee.
+package struct AccountMovement: Sendable {
+    package let id: TransferID
+    /// The other side: `bank`, `gatewayFees` or `suspense`.
+    package let account: LedgerAccount.Platform
+    /// Negative if the balance falls.
+    package let money: Money
+    package let created: Instant
+    /// The day on which the payout is due at the bank.
+    package let arrival: CalendarDate?
+    /// Of the payout, or else of the balance transaction.
+    package let gatewayID: String
+}
+
+/// The capability that keeps the books of the charity that owns the gateway's account.
+package protocol AccountKeeper: Capability {
+    /// Gets each movement once, in the commit that notes this.
+    static func book(_ movements: [AccountMovement], for charity: OrganizationID, in txn: Transaction) async throws
+
+    /// Runs after each complete reconciliation.
+    static func accountReconciled(of charity: OrganizationID, _ services: Services) async throws
+}
+
+extension Reconciliation {
+    /// Takes at least one step, even after the deadline. On a platform the entries wait, in case it becomes a charity's.
+    ///
+    /// - Returns: False if time ran out.
+    func passOnMovements(_ gateway: any ExtendedGateway, until deadline: Instant) async throws -> Bool {
+        if keepers.isEmpty { return true }
+        while true {
+            let snapshot = try await services.database.snapshot()
+            guard let charity = try await snapshot.siteCharity(),
+                try await snapshot.state(of: .accountMovements) == .readable,
+                let begin = try await progress(in: snapshot).begin
+            else { return true }
+            let request = PageRequest(limit: Self.batchSize)
+            let entries = try await snapshot.page(BalanceEntry.toPassOn, under: BalanceEntry.toPassOnKey, request).items
+            if entries.isEmpty {
+                for keeper in keepers { try await keeper.accountReconciled(of: charity, services) }
+                return true
+            }
+            var batch: [(entry: BalanceEntry, movements: [AccountMovement])] = []
+            for entry in entries.map(\.record) where batch.isEmpty || services.now < deadline {
+                // Earlier releases have booked what the account did before the first payment.
+                batch.append((entry, entry.created < begin ? [] : try await movements(of: entry, gateway, snapshot)))
+            }
+            try await passOn(batch, to: charity)
+            if services.now >= deadline { return false }
+        }
+    }
+
+    private func passOn(
+        _ batch: [(entry: BalanceEntry, movements: [AccountMovement])],
+        to charity: OrganizationID
+    ) async throws {
+        _ = try await services.database.transact { txn in
+            guard try await txn.siteCharity() == charity else { return }
+            var due: [AccountMovement] = []
+            for (old, movements) in batch
+            where try await txn.record(at: ReconciliationKeys.entry(old.id))?.record == old {
+                var entry = old
+                entry.isPassedOn = true
+                try await txn.save(entry, replacing: old)
+                due += movements
+            }
+            for keeper in keepers where !due.isEmpty { try await keeper.book(due, for: charity, in: txn) }
+        }
+    }
+
+    private func movements(
+        of entry: BalanceEntry,
+        _ gateway: any ExtendedGateway,
+        _ snapshot: Snapshot
+    ) async throws -> [AccountMovement] {
+        var arrival: CalendarDate?
+        if entry.kind == .payout, let id = entry.source {
+            let known = try await snapshot.record(GatewayPayout.self, at: GatewayPayoutKeys.payout(id))?.record
+            arrival = known?.arrival
+            // The bank does not wait until the gateway has listed a payout's transactions.
+            if arrival == nil, known?.state == .pending {
+                arrival = try await gateway.fetchPayout(id, timeout: Self.requestTimeout).get().arrival
+            }
+        }
+        return try await snapshot.transfers(entry.transfers).map(\.record).compactMap { transfer in
+            guard case .platform(let debit, _) = transfer.debit, case .platform(let credit, _) = transfer.credit else {
+                return nil
+            }
+            let (account, sign) = debit == .gatewayClearing ? (credit, Int64(1)) : (debit, -1)
+            return AccountMovement(
+                id: transfer.id,
+                account: account,
+                money: Money(sign * transfer.money.amount, transfer.money.currency),
+                created: entry.created,
+                arrival: account == .bank ? arrival : nil,
+                gatewayID: entry.source ?? entry.id
+            )
+        }
+    }
+}
+
+extension BalanceEntry {
+    fileprivate static let toPassOnKey = DomainKey(.accountMovements, in: Bucket(0))
+
+    static let toPassOn = TableIndex<BalanceEntry>(
+        .accountMovements,
+        "account-movements",
+        key: "created │ gateway's id",
+        value: .record(BalanceEntry.self),
+        backfill: .accountMovements,
+        entries: { entry in
+            guard entry.isOfAccount, !entry.transfers.isEmpty, !entry.isPassedOn else { return [] }
+            return [IndexEntry(toPassOnKey.appending(entry.created.milliseconds).appending(entry.id), entry)]
+        },
+        record: { ReconciliationKeys.entry(try $0.record(BalanceEntry.self).id) }
+    )
+}
+
+extension ReconciliationProgress {
+    static let beginScan = BackfillScan(.accountMovements, over: BalanceEntry.table) { rows, _, database in
+        let entries = try rows.map { try Stored<BalanceEntry>($0.entry, at: $0.key).record }
+        _ = try await database.transact { txn in
+            guard let old = try await txn.record(Self.self, at: ReconciliationKeys.progress)?.record else { return }
+            var progress = old
+            for entry in entries { progress.noteBegin(entry) }
+            if progress != old { txn.put(progress, at: ReconciliationKeys.progress) }
+        }
+    }
+}

@@ -1,0 +1,77 @@
+import Testing
+
+@testable import APITestSupport
+@testable import DomainDonors
+
+/// The sample files, as other programs would save them.
+@Suite struct ImportSpellingTests {
+    private static let months = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(separator: " ")
+
+    private static func variants(_ text: String) -> [[UInt8]] {
+        let rows = text.split(whereSeparator: \.isNewline).map {
+            $0.split(separator: text.contains(";") ? ";" : ",", omittingEmptySubsequences: false).map(String.init)
+        }
+        func saved(_ separator: String, _ date: (_ year: String, _ month: String, _ day: String) -> String) -> String {
+            let lines = rows.map { cells in
+                cells.map { cell in
+                    let parts = cell.split(whereSeparator: ".-".contains).map(String.init)
+                    guard parts.count == 3, parts.allSatisfy({ Int($0) != nil }) else {
+                        return cell.contains(separator) ? "\"\(cell)\"" : cell
+                    }
+                    return parts[0].count == 4 ? date(parts[0], parts[1], parts[2]) : date(parts[2], parts[1], parts[0])
+                }.joined(separator: separator)
+            }
+            return lines.joined(separator: "\r\n") + "\r\n"
+        }
+        func legacy(_ text: String, _ encoding: LegacyEncoding) -> [UInt8] {
+            text.unicodeScalars.compactMap { scalar in (0...UInt8.max).first { encoding.character($0) == scalar } }
+        }
+        return [
+            Array(("\u{FEFF}" + saved(",") { "\($1)/\($2)/\($0)" }).utf8),
+            Array(saved("|") { "\($0)\($1)\($2)" }.utf8),
+            legacy(saved(";") { "\($2).\($1).\($0)" }, .western),
+            legacy(saved(";") { "\($2). \(Int($1) ?? 0). \($0)" }, .centralEuropean),
+            ("\u{FEFF}" + saved("\t") { "\($2) \(months[(Int($1) ?? 1) - 1]) \($0)" }).utf16.flatMap {
+                [UInt8($0 & 0xFF), UInt8($0 >> 8)]
+            },
+        ]
+    }
+
+    @Test(arguments: ["bank-own-name", "standing-orders-january", "standing-orders-february", "two-funds"])
+    func otherSeparatorsEncodingsAndDatesGiveTheSameGifts(sample: String) async throws {
+        try await DonorWorld.run { world in
+            try await world.runJobs(after: .seconds(2 * 365 * 86_400))
+            func gifts(_ file: [UInt8]) async throws -> [String] {
+                var preview = try await world.upload(file)
+                if sample == "bank-own-name" {
+                    preview = try await world.correctImport(
+                        preview,
+                        #"{"columns": {"date": 0, "name": 2, "amount": 3}}"#
+                    )
+                }
+                try await world.finish(preview)
+                let found = try await world.items("/gifts").map {
+                    "\($0["donor"]["name"]) \($0["amount"]) \($0["date"]) \($0["reference"])"
+                }
+                try await world.finish(preview, "undo")
+                return found
+            }
+            let file = try DonorWorld.sampleExport(sample + ".csv")
+            let expected = try await gifts(file)
+            #expect(!expected.isEmpty)
+            for variant in Self.variants(String(decoding: file, as: UTF8.self)) {
+                #expect(try await gifts(variant) == expected)
+            }
+        }
+    }
+
+    @Test func rowsThatWereReadInTheWrongEncodingAreRecognized() async throws {
+        try await DonorWorld.run { world in
+            let file = Array("Name;Amount;Date\nMicha".utf8) + [0xB3] + Array(" Nowak;5;2024-01-15\n".utf8)
+            try await world.finish(world.correctImport(world.upload(file), #"{"encoding": "windows-1252"}"#))
+            let again = try await world.upload(file + [10])
+            #expect(again.json["samples"].array?.first?["name"].string == "Michał Nowak")
+            #expect(again.json["plan"]["known"].int == 1)
+        }
+    }
+}

@@ -1,0 +1,102 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import KVStore
+import ModelStore
+import PaymentSandbox
+import Testing
+
+@testable import API
+@testable import APIPlatform
+@testable import APITestSupport
+
+@Suite struct OfflineChangeTests {
+    private let march = TreasurerScene.march
+
+    @Test func totalsBooksAndReceiptsFollowAMoveAndARefund() async throws {
+        try await TreasurerScene.run { scene in
+            let (gift, wells) = try await (scene.cheque(10_000, on: "2031-02-11"), scene.cause("Wells"))
+            try await scene.close("2031-02")
+            let closed = try await scene.everything("from=2031-02-01")
+            let (tess, page) = (try await scene.browser(), "/organizations/\(scene.organization)/offline-gifts/\(gift)")
+            #expect(try await tess.send(tess.open(page + "/cause").form(), ["event": wells]).text.contains("for Wells"))
+            try await scene.runJobs()
+            let form = try await tess.open(page + "/refund").form()
+            #expect(try await tess.send(form, ["amount": "100.01"]).text.contains("at most the remaining"))
+            let second = try await tess.open(page + "/refund").form()
+            for _ in 0..<2 { #expect(try await tess.send(second, ["amount": "25"]).text.contains("Refunded $25 on")) }
+            try await scene.runJobs()
+
+            #expect(try await scene.everything("from=2031-02-01") == closed)
+            let rows = try await scene.rows(march, "Debit", "Amount", "Cause", "Refund of").dropFirst().dropLast()
+            #expect(rows == ["undeposited 100.00 Wells", "gifts 100.00 Roofs", "refunds 25.00 Wells gift"])
+            let totals = try await scene.client.send(.get, "/v1/events/\(wells)/analytics", as: scene.tess).json
+            #expect(totals["days"].array?.map { $0["offline"]["amount"].int } == [10_000, -2_500])
+            #expect(try await scene.offlineDays() == [])
+            #expect(try await scene.items("/receipts").count == 3, "each change replaces the receipt")
+            try await scene.expectSumsToMatchLines()
+
+            _ = try await tess.send(tess.open(page + "/remove-refund").form())
+            #expect(try await scene.get("/offline-gifts/\(gift)").json["refunded"].int == 0)
+        }
+    }
+
+    @Test func impossibleChangesAreRefused() async throws {
+        try await TreasurerScene.run { scene in
+            let (gift, euro) = try await (scene.cheque(500), scene.cause("Euro", currency: "EUR"))
+            let other = try await scene.create("/v1/events", #"{"name": "B", "currency": "USD"}"#, as: scene.dora)
+            let path = scene.uri + "/offline-gifts/\(gift)/"
+            for (step, body, words) in [
+                ("cause", #"{"eventId": "\#(euro)"}"#, "currency-mismatch"),
+                ("cause", #"{"eventId": "\#(other)"}"#, "unknown-event"),
+                ("refunds", #"{"amount": 501, "date": "2031-03-06"}"#, "/amount"),
+                ("refunds", #"{"amount": 1, "date": "2031-03-04"}"#, "/date"),
+                ("refunds", #"{"amount": 1, "date": "2031-04-01"}"#, "/date"), ("remove-refund", "{}", "no refund"),
+            ] {
+                #expect(try await scene.post(path + step, body).text.contains(words), "\(step) \(body)")
+            }
+            try await scene.void(gift)
+            #expect(try await scene.post(path + "refunds", #"{"amount": 1, "date": "2031-03-06"}"#).status == 409)
+        }
+    }
+
+    @Test func refundsOfGiftsAndOfTicketsAreSeparate() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.refund(1_000, of: scene.give(10_000))
+            let order = try await scene.reserve(price: 4_500)
+            let card = #"{"source": {"type": "card", "token": "tok_ok"}}"#
+            try await scene.create(order + "/payment", card, as: scene.dora)
+            scene.sandbox.refundInDashboard(scene.lastIntent, amount: 300, at: scene.now)
+            try await scene.reconcile()
+            let page = try await scene.browser().open("/organizations/\(scene.organization)/books").text
+            #expect(page.contains("Refunds of gifts −$10.00 Refunds of tickets −$3.00"))
+            #expect(try await scene.rows(march, "Refund of").filter { !$0.isEmpty } == ["gift", "tickets"])
+            let expected = ["income:refunds": "10.00 USD", "income:refunds:tickets": "3.00 USD"]
+            #expect(try await Hledger.balances(scene.journal(march), "refunds") == expected)
+        }
+    }
+
+    @Test func aGiftAidClaimIsIncomeAndItsPaymentReachesTheBank() async throws {
+        try await GiftAidScene.run { scene, world in
+            func balances() async throws -> [String: String]? {
+                let journal = try await world.get(world.uri + "/books.journal?from=2026-06-01").text
+                return try Hledger.balances(journal, "giftAid", "receivable", "bank")
+            }
+            try await scene.declare(scene.cheque(10_000).donor)
+            try await scene.claim()
+            #expect(try await balances() == ["assets:receivable": "25.00 GBP", "income:giftAid": "-25.00 GBP"])
+            try await scene.post("/gift-aid/claims/1/withdraw")
+            #expect(try await balances() == [:])
+            try await scene.claim()
+            try await world.put("/gift-aid/claims/2/payment", #"{"date": "2026-06-10", "amount": 2503}"#)
+            #expect(try await world.post(world.uri + "/gift-aid/claims/2/withdraw", "").code == "illegal-transition")
+            #expect(try await balances() == ["assets:bank": "25.03 GBP", "income:giftAid": "-25.03 GBP"])
+        }
+    }
+}
+
+extension TreasurerScene {
+    func refundOffline(_ amount: Int, of gift: String, on date: String) async throws {
+        try await create(uri + "/offline-gifts/\(gift)/refunds", #"{"amount": \#(amount), "date": "\#(date)"}"#)
+    }
+}

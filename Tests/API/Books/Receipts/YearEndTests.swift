@@ -1,0 +1,253 @@
+import Domain
+import HTTPTypes
+import KVStore
+import ModelStore
+import Testing
+
+@testable import API
+@testable import APITestSupport
+
+@Suite struct YearEndTests {
+    private static let otto = #"{"name": "Otto Post", "address": "9 Lane\nUlm"}"#
+
+    @Test func donorsGetWhatTheyLackOnce() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let berta = try await world.client.user("berta")
+            let donation = try await world.give(1_000, as: berta)
+            try await world.recordCheque(200)
+            try await world.recordCheque(300, from: Self.otto)
+            try await world.advance(to: "2026-01-10T12:00:00Z")
+            #expect(try await world.yearEnd("check") == ["donors": 3, "toMail": 2, "toPost": 1])
+            #expect(try await world.register("statement") == [])
+
+            #expect(try await world.yearEnd("issue") == ["donors": 3, "mailed": 2, "letters": 1])
+            try await world.letters().expect(has: "Otto Post", "9 Lane", "3.00", lacks: "Grace", "Page ")
+            #expect(try await world.yearEnd("check") == ["donors": 3, "letters": 1])
+            let stale = #"{"year": 2025, "task": "confirm-post", "revision": 1}"#
+            #expect(try await world.post(world.uri + "/year-end", stale).code == "year-end-changed")
+            #expect(try await world.yearEnd("confirm-post") == ["donors": 3, "posted": 1])
+            #expect(try await world.yearEnd("issue") == ["donors": 3])
+
+            try await world.refund(300, ofDonation: donation)
+            #expect(try await world.yearEnd("check") == ["donors": 3, "toMail": 1])
+            #expect(try await world.lacking() == ["Name of berta: outdated"])
+            #expect(try await world.yearEnd("issue") == ["donors": 3, "mailed": 1])
+            #expect(try await world.mails("yearly-statement", to: "grace").count == 1)
+            try await world.attachedTexts("yearly-statement", to: "berta").joined().expect(has: "Replaces", "7.00")
+        }
+    }
+
+    @Test func anAddressBringsTaxReceiptsForEarlierAndLaterGifts() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.choose(country: "CA")
+            let berta = try await world.client.user("berta")
+            try await world.give(1_000, as: berta)
+            let otto = try await world.recordCheque(300, from: #"{"name": "Otto Post"}"#).donor
+            #expect(try await world.yearEnd("check") == ["donors": 2, "toMail": 1, "toPost": 1, "blocked": 2])
+            for id in [berta.id, otto] { try await world.correct(id, #"{"address": "9 Lane\nHalifax"}"#) }
+            try await world.give(50, as: berta)
+            #expect(try await world.yearEnd("check") == ["donors": 2, "toMail": 1, "toPost": 1, "taxReceipts": 3])
+
+            try await world.get(world.uri + "/contacts/\(otto)/statement?year=2025&receipts=true").pdfText
+                .expect(has: "Your gifts in 2025", "Official receipt", "9 Lane")
+            #expect(try await world.yearEnd("issue") == ["donors": 2, "mailed": 1, "letters": 1])
+            let mailed = try await world.attachedTexts("yearly-statement", to: "berta").joined()
+            #expect(mailed.ranges(of: "Official receipt for income tax").count == 2)
+            #expect(try await world.mails("receipt-cancelled", to: "berta").isEmpty)
+            #expect(try await world.register("donation").count { $0.contains("valid") } == 2)
+            #expect(try await world.yearEnd("issue") == ["donors": 2, "letters": 1])
+        }
+    }
+
+    @Test func inGermanyASmallGiftsReceiptIsSentAndALargeOneExported() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let cause = #"{"name": "Boote", "currency": "EUR", "organizationId": "\#(world.organization)"}"#
+            let event = try await world.create("/v1/events", cause)
+            for amount in [2_000, 40_000] {
+                let gift = """
+                    {"eventId": "\(event)", "amount": \(amount), "date": "2025-03-01", "method": "transfer", \
+                    "donor": \(Self.otto)}
+                    """
+                try await world.create(world.uri + "/offline-gifts", gift)
+            }
+            try await world.runJobs()
+            let settings = """
+                {"country": "DE", "signatory": "A", "placeOfIssue": "Ulm", "purpose": "B", "taxOffice": "Ulm", \
+                "exemptionNotice": "C", "exemptionDate": "2024-05-03"}
+                """
+            #expect(try await world.put("/receipt-settings", settings).status == 200)
+            #expect(try await world.yearEnd("check") == ["donors": 1, "toPost": 1, "taxReceipts": 2])
+            #expect(try await world.yearEnd("issue") == ["donors": 1, "letters": 1])
+            #expect(try await world.letters().ranges(of: "EStDV").count == 1)
+            #expect(try await world.yearEnd("check") == ["donors": 1, "letters": 1])
+        }
+    }
+
+    @Test func aPayerUnderAContactsNameDoesNotGetTheirAddress() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.choose(country: "CA")
+            let contact = #"{"name": "Name of berta", "email": "berta@example.org", "address": "2 Hill"}"#
+            let id = try await world.create(world.uri + "/contacts", contact)
+            let carl = try await world.client.user("carl")
+            let donation = try await world.give(500, as: carl)
+            try await world.runJobs()
+            #expect(
+                try await world.post(world.uri + "/donors/\(id)/merge", #"{"donorId": "\#(carl.id)"}"#).status < 300
+            )
+            #expect(try await world.yearEnd("issue") == ["donors": 1, "mailed": 1, "blocked": 1])
+            try await world.get("/v1/donations/\(donation)/receipt", as: carl).pdfText.expect(lacks: "2 Hill")
+        }
+    }
+
+    @Test func anonymousGiftsChangeNoCountAndAreMailedOnlyAfterAChange() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let carl = try await world.client.user("carl")
+            try await world.give(7_700, as: carl, anonymous: true)
+            let gift = try #require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
+            try await world.advance(to: "2026-01-10T12:00:00Z")
+            for expected in [1, 1, 2] {
+                if expected == 2 { try await world.create("/v1/transactions/\(gift)/refunds", #"{"amount": 700}"#) }
+                #expect(try await world.yearEnd("issue") == [:])
+                #expect(try await world.mails("yearly-statement", to: "carl").count == expected)
+                try await world.runJobs(after: .seconds(86_400))
+            }
+            #expect(try await world.lacking() == [])
+            try await world.letters().expect(has: "no letter")
+            #expect(try await world.get(world.uri + "/statement-mailings").json["items"].array?.first?["sent"].int == 0)
+        }
+    }
+
+    @Test func theTotalsLeadFromTheStatementsToTheBooks() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let berta = try await world.client.user("berta")
+            let donation = try await world.give(1_000, as: berta)
+            try await world.give(70, as: berta, anonymous: true)
+            try await world.recordCheque(5_000)
+            #expect(try await world.put("/books/first-day", #"{"firstDay": "2025-04-01"}"#).status < 300)
+            try await world.advance(to: "2026-01-10T12:00:00Z")
+            try await world.refund(300, ofDonation: donation)
+            _ = try await world.yearEnd("check")
+            let totals = try #require(
+                try await world.get(world.uri + "/year-end?year=2025").json["totals"].array?.first
+            )
+            let names = ["stated", "returned", "unnamed", "history", "bookedInOtherYears", "booked"]
+            #expect(names.map { totals[$0].int } == [5_700, 300, 70, 5_000, 0, 1_070])
+            let page = try await world.browser(world.owner).open(
+                "/organizations/\(world.organization)/statements?year=2025"
+            )
+            page.text.expect(has: "$57.00", "+ $3.00", "− $50.00", "$10.70", "Grace Hopper", "No statement yet")
+        }
+    }
+
+    @Test func aStatementHasTheLanguageOfItsDonorOrElseOfTheOrganization() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.edit("/v1/users/me/notification-settings", #"{"language": "de"}"#)
+            let otto = try await world.recordCheque(300, from: Self.otto).donor
+            _ = try await world.yearEnd("issue")
+            try await world.letters().expect(has: "Ihre Spenden 2025")
+            try await world.put("/profile", CharityWorld.profile.dropLast() + #", "language": "fr"}"#)
+            _ = try await world.yearEnd("issue")
+            try await world.letters().expect(has: "Vos dons en 2025")
+            try await world.correct(otto, #"{"language": "es", "address": "1 Calle"}"#)
+            _ = try await world.yearEnd("issue")
+            try await world.letters().expect(has: "Sus donaciones de 2025", "1 Calle")
+
+            _ = try await world.yearEnd("confirm-post")
+            try await world.correct(otto, #"{"language": null, "address": "2 Elsewhere"}"#)
+            #expect(try await world.yearEnd("check") == ["donors": 1])
+        }
+    }
+
+    @Test func aStatementSaysWhatWasReceivedAndWhatIsNotEligible() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let (lot, donor) = try await world.recordCheque(40_000)
+            try await world.put(
+                "/offline-gifts/\(lot)/tax-terms",
+                #"{"benefit": "A painting", "valueReceived": 15000}"#
+            )
+            try await world.put(
+                "/offline-gifts/\(world.recordCheque(1_000).gift)/tax-terms",
+                #"{"noTaxReceipt": true}"#
+            )
+            try await world.get(world.uri + "/contacts/\(donor)/statement?year=2025").pdfText
+                .expect(has: "A painting", "150.00", "Not eligible", "410.00", "250.00", "Apart from those listed")
+        }
+    }
+
+    @Test func aGiftForACompanyIsNotThePayersOwn() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let berta = try await world.client.user("berta")
+            let details = CharityWorld.taxDetails.dropLast() + #", "company": "Benz Ltd"}"#
+            try await world.create("/v1/donations", world.cardGift(90_000, String(details)), as: berta)
+            try await world.give(1_000, as: berta)
+            try await world.get("/v1/users/me/statements/\(world.organization)", as: berta).pdfText
+                .expect(has: "On behalf of Benz Ltd", "910.00", "Of which eligible")
+        }
+    }
+
+    @Test func aStatementMarksTheGiftsThatADeclarationCovers() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.choose(country: "GB")
+            let cause = #"{"name": "Boats", "currency": "GBP", "organizationId": "\#(world.organization)"}"#
+            let event = try await world.create("/v1/events", cause)
+            var donor = ""
+            for day in ["2025-01-10", "2025-03-01"] {
+                let gift = """
+                    {"eventId": "\(event)", "amount": 100, "date": "\(day)", "method": "cheque", \
+                    "donor": \(CharityWorld.grace)}
+                    """
+                donor = try #require(try await world.post(world.uri + "/offline-gifts", gift).json["contactId"].string)
+            }
+            try await world.create(
+                world.uri + "/gift-aid/declarations",
+                GiftAidScene.paper(for: donor, from: "2025-02-01")
+            )
+            let text = try await world.get(world.uri + "/contacts/\(donor)/statement?year=2025").pdfText
+            #expect(text.ranges(of: "With a Gift Aid declaration").count == 1, "\(text)")
+        }
+    }
+
+    @Test func whatAnEarlierReleaseHasMailedIsNotSentAgain() async throws {
+        try await CharityWorld.runWithRegister { world in
+            world.server.backend.level = 4
+            try await world.recordCheque(200)
+            try await world.advance(to: "2026-01-10T12:00:00Z")
+            #expect(try await world.mailStatements() == 1)
+            let check = #"{"year": 2025, "task": "check"}"#
+            #expect(try await world.post(world.uri + "/year-end", check).code == "upgrade-not-finished")
+            world.server.backend.level = .newest
+            #expect(try await world.yearEnd("issue") == ["donors": 1])
+        }
+    }
+}
+
+extension CharityWorld {
+    /// Runs a task for 2025, and returns the counts that are not zero.
+    fileprivate func yearEnd(_ task: String) async throws -> [String: Int] {
+        try await runJobs()
+        let revision = try await get(uri + "/year-end?year=2025").json["revision"].int ?? 0
+        let started = try await post(
+            uri + "/year-end",
+            #"{"year": 2025, "task": "\#(task)", "revision": \#(revision)}"#
+        )
+        try #require(started.status == 202, "\(started.text)")
+        for _ in 0..<2 { try await runJobs(after: .seconds(2)) }
+        let state = try await get(uri + "/year-end?year=2025").json
+        try #require(state["status"].string == "finished" && state["reviewed"].int == state["donors"].int)
+        let counts = YearEnd.Count.allCases.filter { $0 != .reviewed }.map { ($0.name, Int(state[$0.name].int ?? -1)) }
+        return Dictionary(uniqueKeysWithValues: counts.filter { $0.1 != 0 })
+    }
+
+    fileprivate func lacking() async throws -> [String]? {
+        try await get(uri + "/year-end/donors?year=2025").json["items"].array?.map {
+            "\($0["name"].string ?? ""): \($0["statement"].string ?? "")"
+        }
+    }
+
+    fileprivate func letters() async throws -> String { try await get(uri + "/year-end/letters?year=2025").pdfText }
+
+    fileprivate func correct(_ donor: String, _ body: String) async throws {
+        try await runJobs()
+        try #require(try await client.send(.patch, uri + "/donors/\(donor)", as: owner, body: body).status == 200)
+    }
+}

@@ -1,0 +1,58 @@
+import DomainCore
+import Testing
+
+@Suite struct NameAndAddressTests {
+    @Test(arguments: [
+        ("Prof. Dr. Anna van der Berg OBE", "Prof. Dr.|Anna|van der Berg OBE"), ("BERG, ANNA M", "|ANNA M|BERG"),
+        ("BIRCH B J", "|B J|BIRCH"), ("Sam Lee, Jr", "|Sam|Lee Jr"), ("Lady Moreno", "|Lady|Moreno"),
+        ("Mrs Rot", "Mrs||Rot"), ("Cher", "||Cher"), ("", "||"),
+    ])
+    func aNameIsReadIntoItsParts(full: String, parts: String) {
+        let name = PersonName(full)
+        #expect([name.title, name.first, name.last].joined(separator: "|") == parts)
+    }
+
+    @Test func couplesAndCompaniesAreRecognized() {
+        let kinds: [(PersonName.Kind, [String])] = [
+            (.couple, ["Mr & Mrs Lee", "Ann and Tom Lee", "Eheleute Roth", "M. et Mme Roy", "The Lee Family"]),
+            (.company, ["Sample Tools Ltd.", "Roth GmbH & Co. KG", "Lee & Sons", "Tierhilfe e.V.", "Acme, Inc."]),
+            (.person, ["José Ortega y Gasset", "Ev Williams", "Edward Council", "Andy Sands", "Metin And"]),
+        ]
+        for (kind, names) in kinds { #expect(names.filter { PersonName($0).kind != kind } == []) }
+    }
+
+    @Test(arguments: [
+        ("Ada Alder", "Mrs Ada Alder", true), ("Jörg Müller", "JOERG MUELLER", true), ("Ben Birch", "B. Birch", true),
+        ("Jörg Müller", "MUELLER JOERG", true), ("Ben Birch", "BIRCH B", true), ("Ben J Birch", "Ben Birch", true),
+        ("Sample Tools Ltd", "Sample Tools Limited", true), ("Ann and Tom Lee", "Tom & Ann Lee", true),
+        ("Ben Birch", "Bea Birch", false), ("Mr A Alder", "Mrs A Alder", false), ("Ann Lee", "Ann & Tom Lee", false),
+        ("Ben J Birch", "Ben K Birch", false), ("Birch", "Ben Birch", false), ("", "", false),
+    ])
+    func spellingsOfOneNameMatch(one: String, other: String, isMatch: Bool) {
+        let (a, b) = (PersonName(one), PersonName(other))
+        #expect(a.mayBe(b) == isMatch && b.mayBe(a) == isMatch)
+        if isMatch { #expect(!Set(PersonName.Comparison(a).keys).isDisjoint(with: PersonName.Comparison(b).keys)) }
+    }
+
+    @Test(
+        arguments: [
+            ("ba11aa", nil, nil, "1 Way, Town, BA1 1AA"), ("BA1 1AA", "Avon", "UK", "1 Way, Town, Avon, BA1 1AA, UK"),
+            ("b3h1a1", "NS", nil, "1 Way, Town NS B3H 1A1"), ("62701", "IL", nil, "1 Way, Town IL 62701"),
+            ("62701", nil, "U.S.A.", "1 Way, Town 62701, U.S.A."), ("89073", nil, nil, "Way 1, 89073 Town"),
+            ("89073", "Bayern", "Deutschland", "Way 1, 89073 Town, Bayern, Deutschland"),
+            ("69001", nil, "France", "1 Way, 69001 Town, France"),
+        ] as [(String, String?, String?, String)]
+    )
+    func anAddressHasTheOrderOfItsCountry(code: String, region: String?, country: String?, text: String) {
+        let address =
+            PostalAddress(
+                street: "Way",
+                houseNumber: "1",
+                town: "Town",
+                postalCode: code,
+                region: region,
+                country: country
+            )
+        #expect(address.text().split(separator: "\n").joined(separator: ", ") == text)
+    }
+}

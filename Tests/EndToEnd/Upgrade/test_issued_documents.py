@@ -1,0 +1,68 @@
+"""The receipts, statements and Gift Aid claim that a release has issued keep their bytes after an upgrade.
+
+A charity of each country issues them on one node. They are compared before and after the upgrade is finalized.
+"""
+
+import pytest
+from harness import Cluster, Sandbox, say, wait_for
+from Receipts.charities import CARD, CHARITIES, NODE_SETTINGS, RECENTLY, Charity, await_backfills, download
+
+REGISTER_LEVEL = 4
+
+
+def sell_tickets(charity):
+    dinner = {"name": "Dinner", "price": 15000, "valueReceived": 6000}
+    kind = charity.post(f"/v1/events/{charity.cause}/ticket-types", dinner)["id"]
+    order = {"eventId": charity.cause, "items": [{"ticketTypeId": kind, "quantity": 2}]}
+    sale = "/v1/reservations/" + charity.post("/v1/reservations", order, charity.donor)["id"]
+    charity.post(sale + "/payment", {"source": CARD}, charity.donor)
+    download(charity.donor, sale + "/receipt")
+
+
+def issue(charity):
+    """Returns the readers and paths of its documents."""
+    donation = f"/v1/donations/{charity.give(25000)}"
+    download(charity.donor, donation + "/receipt")
+    refund = charity.post(donation + "/refunds", {"allocations": [{"eventId": charity.cause, "amount": 500}]})
+    wait_for(lambda: charity.owner.must("GET", f"/v1/refunds/{refund['id']}")["status"] == "succeeded", "the refund")
+    download(charity.donor, donation + "/receipt")
+    hidden = {"allocations": [{"eventId": charity.cause, "amount": 700}], "currency": charity.currency}
+    anonymous = charity.post("/v1/donations", hidden | {"source": CARD, "anonymous": True}, charity.donor)["id"]
+    sell_tickets(charity)
+    cheque = charity.record_cheque(2000)
+    charity.paper(cheque["id"])
+    statement = f"{charity.api}/contacts/{cheque['contactId']}/statement?year={RECENTLY.year}"
+    download(charity.owner, statement)
+
+    register = charity.owner.must("GET", charity.api + "/receipts")["items"]
+    assert sorted(each["kind"] for each in register) == ["donation", "donation", "offline-gift", "statement", "tickets"]
+    papers = [f"{charity.api}/receipts/{each['number']}/paper" for each in register]
+    if charity.country == "GB":
+        home = {"firstName": "Mr & Mrs", "lastName": "Lee", "street": "2", "town": "Bath", "postalCode": "BA1"}
+        declaration = {"donorId": cheque["contactId"], "details": home | {"country": "Somerset"}}
+        aid = charity.api + "/gift-aid"
+        charity.post(aid + "/declarations", declaration | {"madeOn": str(RECENTLY), "from": str(RECENTLY)})
+        wait_for(lambda: len(charity.owner.must("GET", aid + "/next-claim")["gifts"]) == 2, "both declarations")
+        papers.append(f"{aid}/claims/{charity.post(aid + '/claims', {})['id']}/schedule.csv")
+    own = [donation + "/receipt", f"/v1/donations/{anonymous}/receipt"]
+    return [(charity.owner, path) for path in [*papers, statement]] + [(charity.donor, path) for path in own]
+
+
+def test_issued_documents_keep_their_bytes(own_host, options):
+    old = [options.old, *options.via][-1]
+    cluster = Cluster(own_host, size=1, programs=old).configure(NODE_SETTINGS, sandbox=Sandbox(own_host)).bootstrap()
+    if cluster.operator.must("GET", "/v1/cluster").get("level", 1) < REGISTER_LEVEL:
+        pytest.skip("this release has no register")
+    await_backfills(cluster)
+    issued = [each for country in CHARITIES for each in issue(Charity(cluster, country))]
+    originals = [download(*each) for each in issued]
+
+    def changed():
+        return [each[1] for each, original in zip(issued, originals, strict=True) if download(*each) != original]
+
+    cluster[1].restart(options.programs)
+    assert changed() == []
+    wait_for(lambda: cluster.operator.send("POST", "/v1/cluster/upgrade/finalize").status == 204, "the upgrade")
+    await_backfills(cluster)
+    assert changed() == []
+    say(f"{len(issued)} downloads have kept their bytes")
