@@ -90,7 +90,11 @@ package final class TicketWorkload: ServiceWorkload {
     private func open(_ client: TicketClient) async throws -> TicketSale? {
         try await waitForLevel(client)
         for user in users + [lastUser] {
-            let funded = try await topUp(user, key: "opening", client)
+            var funded = try await topUp(user, key: "opening", client)
+            // A jump of the calendar can make a payment too old to charge. That is final, so the user pays anew.
+            if case .refused(let error) = funded, error.detail.hasSuffix("reached in time.") {
+                funded = try await topUp(user, key: "second opening", client)
+            }
             // Without funds, the run would sell nothing and prove nothing.
             guard case .answered = funded else {
                 client.cluster.fail("user \(user) gets no money: \(funded.map { "\($0)" } ?? "no response")")
