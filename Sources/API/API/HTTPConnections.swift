@@ -7,7 +7,25 @@ internal import NIOHTTPTypesHTTP1
 
 /// Sets up the channel pipeline of an HTTP connection.
 struct HTTPConnections: HTTPChannelHandler {
-    typealias Value = NIOAsyncChannel<HTTPRequestPart, HTTPResponsePart>
+    /// An accepted connection, which is closed when it is released.
+    ///
+    /// A listener that closes or is cancelled drops the connections that have no task yet. NIO traps if the writer of an
+    /// open `NIOAsyncChannel` is released: https://github.com/apple/swift-nio/issues/2813.
+    final class Value: ServerChildChannelValue {
+        let asyncChannel: NIOAsyncChannel<HTTPRequestPart, HTTPResponsePart>
+
+        var channel: any NIOCore.Channel { asyncChannel.channel }
+
+        init(_ channel: any NIOCore.Channel) throws {
+            asyncChannel = try NIOAsyncChannel(
+                wrappingChannelSynchronously: channel,
+                configuration: .init(isOutboundHalfClosureEnabled: true)
+            )
+            channel.closeFuture.whenComplete { [asyncChannel] _ in withExtendedLifetime(asyncChannel) {} }
+        }
+
+        deinit { asyncChannel.channel.close(promise: nil) }
+    }
 
     let responder: Responder
     let options: HTTPOptions
@@ -35,14 +53,14 @@ struct HTTPConnections: HTTPChannelHandler {
             try pipeline.addHandler(connection)
             // This handler does not see fast-path requests, so it cannot enforce the idle timeout.
             try pipeline.addHandler(HTTPConnectionStateHandler(logger: logger))
-            return try NIOAsyncChannel(
-                wrappingChannelSynchronously: channel,
-                configuration: .init(isOutboundHalfClosureEnabled: true)
-            )
+            return try Value(channel)
         }
     }
 
-    func handle(value channel: Value, logger: Logger) async { await handleHTTP(asyncChannel: channel, logger: logger) }
+    func handle(value connection: Value, logger: Logger) async {
+        defer { withExtendedLifetime(connection) {} }
+        await handleHTTP(asyncChannel: connection.asyncChannel, logger: logger)
+    }
 }
 
 extension ConnectionGuard {

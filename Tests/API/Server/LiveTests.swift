@@ -68,6 +68,27 @@ import Testing
         #expect(received.hasSuffix(#""code":"stopping"}"#))
     }
 
+    @Test func aConnectionThatWaitsForItsTaskIsClosedIfTheServerIsCancelled() async throws {
+        let (ports, port) = AsyncStream.makeStream(of: Int.self)
+        // Connections are accepted, but get no task until this callback returns.
+        let server = try await TestServer(HTTPOptions(host: "127.0.0.1", port: 0)) {
+            port.yield($0)
+            try? await Task.sleep(for: .seconds(3_600))
+        }
+        let serving = Task { try await server.service.run() }
+        var arrived = ports.makeAsyncIterator()
+        let received = try await RawConnection.with(port: try #require(await arrived.next())) { connection in
+            try await connection.send(
+                "POST /v1/users HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\nExpect: 100-continue\r\n\r\n"
+            )
+            _ = try await connection.receive(until: "\r\n\r\n")
+            serving.cancel()
+            return try await connection.receive()
+        }
+        _ = await serving.result
+        #expect(received == "HTTP/1.1 100 Continue\r\n\r\n")
+    }
+
     @Test func incompleteHeadsTimeOut() async throws {
         try await withServer(idleSeconds: 1) { port, _ in
             let received = try await RawConnection.with(port: port, sending: "GET /livez HTTP/1.1\r\nHost:") {
