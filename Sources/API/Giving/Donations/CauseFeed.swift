@@ -6,9 +6,6 @@ internal import KVStore
 
 /// Live updates for a cause's page: its totals and latest gifts. All viewers of a cause share one update a second.
 struct CauseFeed: Sendable {
-    /// The long-poll timeout.
-    private static let pollTimeout = Duration.seconds(20)
-
     struct State: Sendable {
         let cause: CauseState
         /// Nil unless it is for the screen.
@@ -53,8 +50,10 @@ struct CauseFeed: Sendable {
     private let isScreen: Bool
     private let broadcast: FeedBroadcast<EventID, State>
 
-    /// - Parameter isScreen: Whether the feed also shows the open commitments.
-    init(_ platform: Platform, _ states: CauseStates, isScreen: Bool = false) {
+    /// - Parameters:
+    ///   - isScreen: Whether the feed also shows the open commitments.
+    ///   - pollTimeout: Bounds the delay of a change that no watch reports, such as a donor's erasure.
+    init(_ platform: Platform, _ states: CauseStates, isScreen: Bool = false, pollTimeout: Duration = .seconds(20)) {
         self.platform = platform
         self.states = states
         self.isScreen = isScreen
@@ -62,16 +61,9 @@ struct CauseFeed: Sendable {
             next: { id, cursor in
                 // The event's own record, so that hiding it ends the feed and the shared state.
                 let others = [EventKeys.event(id)] + (isScreen ? [CommitmentKeys.parties(of: id)] : [])
-                var found = ChangeBatch<EventID>([], next: cursor)
-                while found.entries.isEmpty {
-                    try Task.checkCancellation()
-                    found = try await platform.causes.changes(
-                        of: id,
-                        and: others,
-                        after: found.next,
-                        wait: Self.pollTimeout
-                    )
-                }
+                _ = try await platform.causes.changes(of: id, and: others, after: cursor, wait: pollTimeout)
+                // Cancellation ends the wait without an error.
+                try Task.checkCancellation()
                 return try await State(states.refresh(id), isScreen: isScreen, platform).entry
             },
             render: { $0.update },
@@ -79,7 +71,7 @@ struct CauseFeed: Sendable {
         )
     }
 
-    /// Returns a feed that sends the current state at once, and again after changes.
+    /// Returns a feed that sends the current state at once, and again after each change or poll timeout.
     ///
     /// - Parameter actor: Nil for a visitor who has not signed in.
     func follow(_ id: EventID, for actor: Actor?) async throws -> Feed {

@@ -77,16 +77,15 @@ struct CausePages: PageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let id: EventID = try call.id("event")
         if call.request.isRead { states.count(id, isSignedIn: call.isSignedIn) }
-        let shared = states.shared(id)
-        var (cause, isOld) = if let shared { (shared, false) } else { try await states.current(id) }
+        var (cause, isOld) = try await states.current(id)
         var wallet: Money?
         if !isOld, let user = call.optionalUser {
             // The event comes in the same round trip, so that an organizer or admin sees their change at once.
             let snapshot = try await platform.services.database.snapshot().remembering()
-            if shared != nil { snapshot.expect([EventKeys.event(id)]) }
+            snapshot.expect([EventKeys.event(id)])
             let currency = cause.event.currency
             wallet = Money(max(0, try await snapshot.balance(of: .wallet(user), currency)), currency)
-            if shared != nil, try await snapshot.get(EventKeys.event(id).bytes)?.version ?? .zero > cause.totals.at {
+            if try await snapshot.get(EventKeys.event(id).bytes)?.version ?? .zero > cause.totals.at {
                 cause = try await states.refresh(id)
             }
         }

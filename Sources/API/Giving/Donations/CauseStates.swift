@@ -4,7 +4,7 @@ internal import KVStore
 internal import Synchronization
 
 /// Keeps the state of each busy cause once on this node, with the pages rendered from it. A quiet cause is read for each
-/// request, and is exact.
+/// request, unless a read is already in flight.
 ///
 ///     the cause's feed, after a change ─┐           ┌─▶ its page, the form's total, a feed's first update
 ///                                       ├─▶ state ──┤

@@ -62,9 +62,14 @@ import Testing
 
         /// Lets time pass while the crowd keeps opening the page.
         func pass(_ time: Duration) async throws {
+            advance(by: time)
+            _ = try await open()
+        }
+
+        /// Keeps the cause busy, but leaves the next read to the test.
+        func advance(by time: Duration) {
             clock.withLockedValue { $0 += time }
             for _ in 0..<CauseDemand.threshold { states.count(id, isSignedIn: false) }
-            _ = try await open()
         }
 
         func open(_ query: String = "") async throws -> Browser.Window { try await Browser(client).open(path + query) }
@@ -73,6 +78,21 @@ import Testing
             let browser = Browser(client)
             browser.session = try await world.browser(user).session
             return browser
+        }
+
+        func give(as donor: TestUser, choosing option: String) async throws {
+            let topUp = #"{"amount": 500, "currency": "USD", "source": "tok_ok"}"#
+            try await world.create("/v1/wallet/top-ups", topUp, as: donor)
+            let gift = """
+                {"allocations": [{"eventId": "\(id)", "amount": 500}], "currency": "USD", \
+                "source": {"type": "wallet"}, "\(option)": true}
+                """
+            try await world.create("/v1/donations", gift, as: donor)
+        }
+
+        func erase(_ user: TestUser) async throws {
+            let password = #"{"password": "\#(user.password)"}"#
+            #expect(try await world.client.send(.delete, "/v1/users/me", as: user, body: password).status < 300)
         }
     }
 
@@ -169,28 +189,49 @@ import Testing
     @Test func anErasedNameLeavesThePageAndTheFeedWithTheState() async throws {
         try await Crowd.run { crowd in
             let (world, donor) = (crowd.world, try await crowd.world.client.user("berta"))
-            try await world.create(
-                "/v1/wallet/top-ups",
-                #"{"amount": 500, "currency": "USD", "source": "tok_ok"}"#,
-                as: donor
-            )
-            let gift = """
-                {"allocations": [{"eventId": "\(crowd.id)", "amount": 500}], "currency": "USD", \
-                "source": {"type": "wallet"}, "showName": true}
-                """
-            try await world.create("/v1/donations", gift, as: donor)
+            try await crowd.give(as: donor, choosing: "showName")
             try await crowd.pass(CauseStates.maxAge)
             let feed = CauseFeed(world.server.platform, crowd.states)
             var early = FeedViewer(try await feed.follow(crowd.id, for: nil))
             #expect(await early.next()?.lowercased().contains("berta") == true)
 
-            let password = #"{"password": "\#(donor.password)"}"#
-            #expect(try await world.client.send(.delete, "/v1/users/me", as: donor, body: password).status < 300)
+            try await crowd.erase(donor)
             try await crowd.pass(CauseStates.maxAge)
             #expect(try await !crowd.open().html.lowercased().contains("berta"))
             var late = FeedViewer(try await feed.follow(crowd.id, for: nil))
             #expect(await late.next()?.lowercased().contains("berta") == false)
             for viewer in [early, late] { viewer.leave() }
+        }
+    }
+
+    @Test func anErasedNameLeavesAnOpenScreenWithoutAnotherGift() async throws {
+        try await Crowd.run { crowd in
+            let donor = try await crowd.world.client.user("berta")
+            try await crowd.give(as: donor, choosing: "showName")
+            try await crowd.pass(CauseStates.maxAge)
+            let feed = CauseFeed(crowd.world.server.platform, crowd.states, isScreen: true, pollTimeout: .zero)
+            var viewer = FeedViewer(try await feed.follow(crowd.id, for: nil))
+            var update = await viewer.next()
+            #expect(update?.lowercased().contains("berta") == true)
+            try await crowd.erase(donor)
+            while update?.lowercased().contains("berta") == true { update = await viewer.next() }
+            #expect(update?.contains("1 gift") == true)
+            viewer.leave()
+        }
+    }
+
+    @Test func aStateThatAnAnonymousDonorHasReadDoesNotNameThem() async throws {
+        try await Crowd.run { crowd in
+            let donor = try await crowd.world.client.user("berta")
+            try await crowd.give(as: donor, choosing: "anonymous")
+            crowd.advance(by: CauseStates.maxAge)
+            #expect(try await crowd.browser(donor).open(crowd.path).text.contains("1 gift"))
+            let state = try #require(crowd.states.shared(crowd.id))
+            let other = try await crowd.browser(crowd.world.client.user("carla"))
+            for page in [try await crowd.open(), try await other.open(crowd.path)] {
+                #expect(page.text.contains("1 gift") && !page.html.lowercased().contains("berta"))
+            }
+            #expect(crowd.states.shared(crowd.id) === state)
         }
     }
 
