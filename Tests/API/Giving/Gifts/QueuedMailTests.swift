@@ -13,7 +13,10 @@ import Testing
 
 @Suite struct QueuedMailTests {
     enum Change: CaseIterable {
-        case nothing, blockedAddress, erasure
+        case nothing, blockedAddress, blockedAccount, erasure
+
+        /// A blocked user cannot sign in to download the receipt, and is still owed it.
+        var keepsReceipt: Bool { self == .nothing || self == .blockedAccount }
     }
 
     /// Runs either the jobs that queue mails, or those that send them.
@@ -52,13 +55,14 @@ import Testing
             switch change {
             case .nothing: break
             case .blockedAddress: _ = try await platform.services.database.transact { try await $0.stopMail(to: id) }
+            case .blockedAccount: #expect(try await world.client.send(.post, "/v1/users/\(ada.id)/block").status < 300)
             case .erasure:
                 let body = #"{"password": "\#(ada.password)"}"#
                 let response = try await world.client.send(.delete, "/v1/users/me", as: ada, body: body)
                 try #require(response.status < 300, "\(response.text)")
             }
             try await Self.runJobs(calls: true, world)
-            #expect(world.mails("donation-receipt").count == (change == .nothing ? 1 : 0))
+            #expect(world.mails("donation-receipt").count == (change.keepsReceipt ? 1 : 0))
             try await world.runJobs()
         }
     }
