@@ -8,7 +8,7 @@ import threading
 import time
 
 import pytest
-from harness import wait_for
+from harness import PASSWORD, Client, gift, wait_for
 
 from . import photos
 from .sample import HOSTILE, LONG, Person
@@ -169,6 +169,21 @@ def test_live_figures_return_after_a_bad_gateway(scene):
         visitor.page.unroute("**/live")
         visitor.page.locator("[data-live=total]").get_by_text("$42").wait_for()
         wait_for(visitor.page.locator("[data-lost]").is_hidden, "the end of the warning")
+
+
+def test_an_erased_name_leaves_the_screen_and_the_rest_is_untouched(scene):
+    event = scene.sample.fay.post("/v1/events", {"name": "A gate", "currency": "USD"})["id"]
+    donor = Client(scene.cluster).sign_up("berta")
+    donor.must("POST", "/v1/wallet/top-ups", {"amount": 500, "currency": "USD", "source": "tok_ok"}, key="top-up")
+    with scene.visitor() as visitor:
+        visitor.go(f"/causes/{event}/screen")
+        donor.must("POST", "/v1/donations", gift(event, 500) | {"showName": True}, key="gift")
+        name = visitor.page.locator("[data-live=gifts]").get_by_text("Berta").first
+        name.wait_for()
+        visitor.page.locator("[data-live=count]").evaluate("part => getSelection().selectAllChildren(part)")
+        donor.call("DELETE", "/v1/users/me", {"password": PASSWORD})
+        name.wait_for(state="detached", timeout=60_000)
+        assert visitor.page.evaluate("String(getSelection())") == "1 gift"
 
 
 def test_the_browsers_zone_applies_to_new_events_only(scene):

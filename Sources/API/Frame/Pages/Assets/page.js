@@ -171,16 +171,20 @@ function replaceContent(part, html) {
 // Hidden pages disconnect, because browsers limit open streams. If the stream fails, the page shows its last update time.
 if (document.body.dataset.feed) {
   const lost = document.querySelector("[data-lost]");
+  const shown = new Map();
   let feed, last = new Date(), retryDelay = 2000;
   const listen = () => {
     feed = new EventSource(document.body.dataset.feed);
     for (const name of new Set(Array.from(document.querySelectorAll("[data-live]"), part => part.dataset.live))) {
       feed.addEventListener(name, event => {
+        last = new Date();
+        // Replacing equal markup would only lose the selection and a screen reader's position.
+        if (shown.get(name) === event.data) return;
+        shown.set(name, event.data);
         for (const part of document.querySelectorAll(`[data-live="${name}"]`)) {
           replaceContent(part, JSON.parse(event.data));
           tellTimes(part);
         }
-        last = new Date();
       });
     }
     feed.addEventListener("go", event => {
