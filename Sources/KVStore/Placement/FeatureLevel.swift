@@ -14,7 +14,7 @@
 /// | 4 | primary commits, declared tables, donor records, receipts, books, dinners, the continuous backup |
 /// | 5 | namespaces, API keys, feeds of every write, reverse scans |
 ///
-/// Levels 1 to 4 are released, so their formats are fixed. A new format belongs to level 5.
+/// Levels 1 to 5 are released, so their formats are fixed. A new format belongs to level 6.
 public struct FeatureLevel: Hashable, Comparable, Sendable, ExpressibleByIntegerLiteral, CustomStringConvertible {
     /// At least 1.
     public let rawValue: UInt32
