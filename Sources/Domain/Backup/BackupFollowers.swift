@@ -1,5 +1,4 @@
 package import DomainCore
-internal import DomainNotifications
 package import KVStore
 
 /// A destination that the cluster expects to be backed up to.

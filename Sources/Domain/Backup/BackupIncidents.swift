@@ -1,5 +1,4 @@
 internal import DomainCore
-internal import DomainNotifications
 internal import KVStore
 
 /// The names are those of `doctor`'s checks.

@@ -18,7 +18,6 @@ extension Table {
     static let mailboxStatuses = Table(0x90)
     static let mailStatuses = Table.extended(60)
     static let delayedMail = Table.extended(61)
-    static let incidents = Table.extended(223)
 }
 
 extension NotificationsCapability {
@@ -75,13 +74,6 @@ extension NotificationsCapability {
             key: "user │ subscription",
             value: .record(PushSubscription.self),
             personalData: .deleted
-        ),
-        TableDeclaration(
-            .incidents,
-            "incidents",
-            key: "name │ subject",
-            value: .record(Incident.self),
-            personalData: .none
         ),
         TableDeclaration(.vapidKey, "vapid-key", key: "", value: .record(VAPIDKey.self), personalData: .none),
         TableDeclaration(

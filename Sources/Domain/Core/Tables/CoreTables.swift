@@ -93,6 +93,13 @@ package enum CoreTables {
             value: .record(BackfillProgress.self),
             personalData: .none
         ),
+        TableDeclaration(
+            .incidents,
+            "incidents",
+            key: "name │ subject",
+            value: .record(Incident.self),
+            personalData: .none
+        ),
         UsedSlices.table,
     ]
 }

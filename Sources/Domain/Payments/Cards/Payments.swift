@@ -1,5 +1,4 @@
 public import DomainCore
-package import DomainNotifications
 public import KVStore
 
 /// Charges cards. ``PaymentPurpose`` describes how a capability accepts card payments.

@@ -1,4 +1,4 @@
-package import DomainNotifications
+package import DomainCore
 
 /// The lifetime of an incident that a job raises is longer than the pause between that job's attempts.
 extension Incident.Kind {

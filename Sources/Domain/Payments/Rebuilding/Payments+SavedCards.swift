@@ -1,5 +1,4 @@
 package import DomainCore
-internal import DomainNotifications
 internal import KVStore
 
 /// Asks the gateway before a saved card is charged, because the store may have lost an earlier charge without knowing.

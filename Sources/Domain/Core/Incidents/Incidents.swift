@@ -1,4 +1,3 @@
-package import DomainCore
 internal import KVStore
 
 /// A node's access to the cluster's incidents, cheap enough to call after every request to a provider.

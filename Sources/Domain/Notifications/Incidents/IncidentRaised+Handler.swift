@@ -2,21 +2,8 @@ internal import DomainAccounts
 internal import DomainCore
 internal import KVStore
 
-/// Notifies every admin of a new incident, and deletes obsolete ones. These jobs share a serial queue.
-struct IncidentRaised: Job {
-    static let kind = JobKind(77, "incident")
+extension IncidentRaised {
     private static let maxDeletions = 20
-
-    private let incident: Incident
-    var subject: UInt64 { UInt64(Bucket(of: incident.name + incident.subject).rawValue) }
-    var revision: UInt64 { incident.since.milliseconds }
-    var unknownFields = UnknownFields()
-
-    init(_ incident: Incident) { self.incident = incident }
-
-    init(from reader: inout RecordReader) throws(RecordError) { incident = try reader.record(1) }
-
-    func write(to writer: inout RecordWriter) { writer.record(1, incident) }
 
     private var facts: [NoticeArgument] {
         let texts = [("title", incident.title), ("detail", incident.detail), ("remedy", incident.remedy)]

@@ -1,4 +1,3 @@
-package import DomainCore
 package import KVStore
 
 /// A problem that only the operator can remove. `galactl doctor` and the console show it, and admins are notified.
@@ -36,7 +35,7 @@ package struct Incident: Record, Hashable {
 
     /// The minimum time between two notifications of an incident that comes and goes.
     static let notificationInterval = Duration.seconds(86_400)
-    static let keys = DomainKey(.incidents, in: Bucket(0))
+    package static let keys = DomainKey(.incidents, in: Bucket(0))
 
     package let name: String
     /// Tells incidents of one kind apart.
@@ -65,14 +64,14 @@ package struct Incident: Record, Hashable {
 
     package var text: String { "\(title). \(detail) \(remedy)" + (deadline.map { " Deadline: \($0)." } ?? "") }
 
-    var key: DomainKey { Self.key(name, subject) }
+    package var key: DomainKey { Self.key(name, subject) }
 
     static func key(_ name: String, _ subject: String) -> DomainKey { keys.appending(name).appending(subject) }
 
     package func isOpen(at now: Instant) -> Bool { now < until }
 
     /// Whether the record is neither shown nor holds back a notification.
-    func isObsolete(at now: Instant) -> Bool { !isOpen(at: now) && mayNotify(at: now) }
+    package func isObsolete(at now: Instant) -> Bool { !isOpen(at: now) && mayNotify(at: now) }
 
     fileprivate func mayNotify(at now: Instant) -> Bool {
         notifiedAt.map { now >= $0.advanced(by: Self.notificationInterval) } ?? true
@@ -103,6 +102,10 @@ package struct Incident: Record, Hashable {
         writer.instant(9, notifiedAt)
         writer.instant(10, deadline)
     }
+}
+
+extension Table {
+    static let incidents = Table.extended(223)
 }
 
 extension FeatureLevel {
