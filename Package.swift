@@ -78,8 +78,8 @@ let capabilityModules: [Target.Dependency] = capabilities.map { .target(name: $0
 
 // MARK: Product
 
-/// The dependencies of Gala's dependencies. They are pinned too, so that every clone builds the tested versions.
-let indirectPackages: [(name: String, version: Version, product: String)] = [
+/// The dependencies of Gala's dependencies, with their tested versions.
+let testedIndirectPackages: [(name: String, version: Version, product: String)] = [
     ("swift-algorithms", "1.2.1", "Algorithms"),
     ("swift-async-algorithms", "1.1.4", "AsyncAlgorithms"),
     ("swift-atomics", "1.3.0", "Atomics"),
@@ -93,6 +93,8 @@ let indirectPackages: [(name: String, version: Version, product: String)] = [
     ("swift-service-context", "1.5.1", "ServiceContextModule"),
     ("swift-system", "1.8.1", "SystemPackage"),
 ]
+
+let indirectPackages = Build.pinsVersions ? testedIndirectPackages : []
 
 /// SwiftPM warns of a package that no target names. The condition keeps these products out of the build.
 let unusedProducts: [Target.Dependency] = indirectPackages.map {
@@ -334,27 +336,23 @@ let package = Package(
         .executable(name: "galactl", targets: ["galactl"]),
     ],
     dependencies: [
-        .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
-        .package(url: "https://github.com/apple/swift-asn1", exact: "1.7.4"),
-        .package(url: "https://github.com/apple/swift-certificates", exact: "1.21.1"),
-        .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
-        .package(url: "https://github.com/apple/swift-crypto", exact: "4.5.2"),
-        .package(url: "https://github.com/apple/swift-http-types", exact: "1.8.0"),
-        .package(url: "https://github.com/apple/swift-log", exact: "1.16.2"),
-        .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
-        .package(url: "https://github.com/apple/swift-nio-extras", exact: "1.35.2"),
-        .package(url: "https://github.com/apple/swift-nio-ssl", exact: "2.37.6"),
+        .github("apple/swift-argument-parser", "1.8.2"),
+        .github("apple/swift-asn1", "1.7.4"),
+        .github("apple/swift-certificates", "1.21.1"),
+        .github("apple/swift-collections", "1.6.0"),
+        .github("apple/swift-crypto", "4.5.2"),
+        .github("apple/swift-http-types", "1.8.0"),
+        .github("apple/swift-log", "1.16.2"),
+        .github("apple/swift-nio", "2.101.2"),
+        .github("apple/swift-nio-extras", "1.35.2"),
+        .github("apple/swift-nio-ssl", "2.37.6"),
         // Keep this to one trait: SwiftPM passes several in a random order, and each change recompiles the package.
-        .package(
-            url: "https://github.com/hummingbird-project/hummingbird",
-            exact: "2.28.1",
-            traits: ["FullFoundation"]
-        ),
-        .package(url: "https://github.com/hummingbird-project/swift-mustache", exact: "2.1.1"),
-        .package(url: "https://github.com/swift-server/async-http-client", exact: "1.37.0"),
-        .package(url: "https://github.com/swift-server/swift-service-lifecycle", exact: "2.13.0"),
-        .package(url: "https://github.com/vapor/jwt-kit", exact: "5.7.1"),
-    ] + indirectPackages.map { .package(url: "https://github.com/apple/\($0.name)", exact: $0.version) },
+        .github("hummingbird-project/hummingbird", "2.28.1", traits: ["FullFoundation"]),
+        .github("hummingbird-project/swift-mustache", "2.1.1"),
+        .github("swift-server/async-http-client", "1.37.0"),
+        .github("swift-server/swift-service-lifecycle", "2.13.0"),
+        .github("vapor/jwt-kit", "5.7.1"),
+    ] + indirectPackages.map { .github("apple/\($0.name)", $0.version) },
     targets: [
         systemLibraries, store, domain, capabilities, api, programs, testSupport, testTools, releaseClients, tests,
     ].flatMap { $0 }
@@ -402,6 +400,10 @@ enum Build: String {
     case fuzzing
 
     static let current = Context.environment["GALA_BUILD"].flatMap(Build.init)
+
+    /// The Makefile builds exactly the tested versions of all packages. A package that depends on Gala gets ranges, so
+    /// that it can take their fixes.
+    static let pinsVersions = Context.environment["GALA_PIN_VERSIONS"] == "1"
 
     static let language: [SwiftSetting] = [
         .swiftLanguageMode(.v6),
@@ -455,6 +457,15 @@ enum Build: String {
             "CoreFoundation", "_FoundationICU", "_FoundationCShims", "_FoundationCollections", "swiftSynchronization",
         ]
         return [.unsafeFlags(["-static-stdlib"] + libraries.map { "-l\($0)" })]
+    }
+}
+
+extension Package.Dependency {
+    static func github(_ repository: String, _ tested: Version, traits: Set<Trait> = [.defaults]) -> Package.Dependency
+    {
+        let url = "https://github.com/\(repository)"
+        return Build.pinsVersions
+            ? .package(url: url, exact: tested, traits: traits) : .package(url: url, from: tested, traits: traits)
     }
 }
 

@@ -25,6 +25,6 @@ cmp -s "$here/frontend.sh" "$overlay/bin/swift-frontend" || install "$here/front
 
 # SwiftPM plans the whole build again if the environment changes, so it must not see what differs between make's targets.
 unset MAKEFLAGS MAKELEVEL MAKEOVERRIDES MFLAGS
-GALA_BUILD=$runtime exec $swift "$command" -c release \
+GALA_BUILD=$runtime GALA_PIN_VERSIONS=1 exec $swift "$command" -c release \
     -Xswiftc -driver-use-frontend-path -Xswiftc "$overlay/bin/swift-frontend" \
     -Xcxx -include-pch -Xcxx "$overlay/precompiled.pch" "$@"
