@@ -21,10 +21,10 @@ public struct HTTPService: Service {
     package let metrics: RequestMetrics
     private let responder: PathNormalizer
     private let directHandler: DirectHandler
-    /// Every method of every API resource, including those that return 405. Tests use it to check coverage.
-    let routes: [(method: HTTPRequest.Method, path: String)]
+    /// The path templates of the API's resources. Tests use them to check coverage.
+    let apiPaths: [String]
     /// Likewise for the pages.
-    let pages: [(method: HTTPRequest.Method, path: String)]
+    let pagePaths: [String]
     let pageServices: PageServices
     /// The documentation of the routes.
     let chapters: [APIChapter]
@@ -60,13 +60,13 @@ public struct HTTPService: Service {
         self.metrics = metrics
         let observation = RequestObservation(metrics: metrics, labels: Self.routeLabels)
         let bodies = RequestBodies(budget: MemoryBudget(limitBytes: options.heldBytesLimit))
-        let router = Router(context: APIContext.self, options: .autoGenerateHeadEndpoints)
-        if !options.trustedProxies.isEmpty { router.add(middleware: ForwardedClient(proxies: options.trustedProxies)) }
-        if platform?.policy.knowsClientAddresses == true { router.add(middleware: PayerNetwork()) }
-        router.add(middleware: RequestIdentity())
-        router.add(middleware: observation)
-        router.add(middleware: ProblemMiddleware())
-        router.add(middleware: ResponseCompression(budget: bodies.budget))
+        var middleware: [any RouterMiddleware<APIContext>] = []
+        if !options.trustedProxies.isEmpty { middleware.append(ForwardedClient(proxies: options.trustedProxies)) }
+        if platform?.policy.knowsClientAddresses == true { middleware.append(PayerNetwork()) }
+        middleware.append(RequestIdentity())
+        middleware.append(observation)
+        middleware.append(ProblemMiddleware())
+        middleware.append(ResponseCompression(budget: bodies.budget))
         let limiter = RateLimiter(
             .init(name: "user", quota: options.userRequestsPerSecond, windowSeconds: 1),
             now: options.now
@@ -89,10 +89,10 @@ public struct HTTPService: Service {
             platform: platform,
             hasSite: options.hasSite
         )
-        router.add(middleware: ErrorPageMiddleware(dispatcher: pages))
-        if let platform { router.add(middleware: RestoreMiddleware(platform.restoreGate, sessions)) }
+        middleware.append(ErrorPageMiddleware(dispatcher: pages))
+        if let platform { middleware.append(RestoreMiddleware(platform.restoreGate, sessions)) }
         let awaited = options.awaitsConfiguration ? platform?.configurationFollower : nil
-        if let awaited { router.add(middleware: ConfigurationGate(awaited)) }
+        if let awaited { middleware.append(ConfigurationGate(awaited)) }
         let signUps = RateLimiter(
             .init(name: "sign-up", quota: options.signUpsPerMinute, windowSeconds: 60),
             now: options.now
@@ -122,19 +122,15 @@ public struct HTTPService: Service {
         let declared = RouteCatalog.routes(of: RouteCatalog.all + Pages.routeGroups, services)
         chapters = declared.chapters
         let authentication = sessions.authentication.admittingGuests(to: declared.routes)
-        let authenticated = router.group()
-            .add(middleware: authentication)
-            .add(middleware: users)
-            .add(middleware: ProblemMiddleware())
-        let admins = authenticated.group().add(middleware: RequiredRole(role: .admin))
+        let table = RouteTable(middleware: middleware)
+        let router = table.root
+        let authenticated = router.adding(authentication, users, ProblemMiddleware())
+        let admins = authenticated.adding(RequiredRole(role: .admin))
         ClusterRoutes(inspector: inspector, cluster: operations, bodies: bodies, platform: platform).add(to: admins)
         let keys = KeyValueRoutes(store: store, database: database, bodies: bodies, writeTimeout: options.writeTimeout)
         keys.add(to: admins)
         if let database { TransactionRoutes(database: database, keys: keys, bodies: bodies).add(to: admins) }
-        let open = router.group()
-            .add(middleware: OptionalAuthentication(required: authentication))
-            .add(middleware: users)
-            .add(middleware: ProblemMiddleware())
+        let open = router.adding(OptionalAuthentication(required: authentication), users, ProblemMiddleware())
         platform?.add(operators: admins)
         let health = HealthRoutes(
             cluster: inspector,
@@ -155,7 +151,7 @@ public struct HTTPService: Service {
                     timestamps: platform.map { TimestampResolver(database: $0.services.database) }
                 )
             )
-        routes = router.routes.map { ($0.method, $0.path.description) }
+        apiPaths = table.paths
         pageServices = PageServices(
             api: services,
             groups: declared.groups,
@@ -165,9 +161,8 @@ public struct HTTPService: Service {
             bodies: bodies
         )
         Pages.add(to: router, pageServices, pages)
-        let paths = Set(routes.map(\.path))
-        self.pages = router.routes.map { ($0.method, $0.path.description) }.filter { !paths.contains($0.1) }
-        responder = PathNormalizer(next: router.buildResponder())
+        pagePaths = Array(table.paths.dropFirst(apiPaths.count))
+        responder = PathNormalizer(next: RouteResponder(table))
         directHandler = DirectHandler(
             keys: DirectKeyValueHandler(
                 store: store,

@@ -1,7 +1,7 @@
 package import APIKit
 internal import Domain
 internal import HTTPTypes
-package import Hummingbird
+internal import Hummingbird
 
 /// The web pages. They use the same services as the API routes, but are not part of the API.
 package enum Pages {
@@ -23,21 +23,12 @@ package enum Pages {
     ]
 
     /// Adds the routes of all pages and assets to a router.
-    package static func add(
-        to router: some RouterMethods<APIContext>,
-        _ services: PageServices,
-        _ dispatcher: PageDispatcher
-    ) {
-        router.resource(RouterPath(PageAssets.path), [.get: { _, context in try PageAssets.response(context) }])
+    package static func add(to router: RouteScope, _ services: PageServices, _ dispatcher: PageDispatcher) {
+        router.resource(PageAssets.path, [.get: { _, context in try PageAssets.response(context) }])
         for route in routes(services) {
-            let handler = { @Sendable (request: Request, context: APIContext) async throws -> Response in
-                await dispatcher.respond(to: route, request, context)
-            }
-            let path = RouterPath(route.path)
-            if route.show != nil { router.on(path, method: .get, use: handler) }
-            if route.send != nil { router.on(path, method: .post, use: handler) }
-            let known: [(HTTPRequest.Method, Bool)] = [(.get, route.show != nil), (.post, route.send != nil)]
-            router.refuseOthers(than: known.filter(\.1).map(\.0), at: path)
+            let handler: RouteScope.Handler = { await dispatcher.respond(to: route, $0, $1) }
+            if route.show != nil { router.resource(route.path, [.get: handler]) }
+            if route.send != nil { router.resource(route.path, [.post: handler]) }
         }
     }
 }

@@ -6,7 +6,7 @@ internal import Hummingbird
 struct PathNormalizer: HTTPResponder {
     typealias Context = APIContext
 
-    let next: RouterResponder<APIContext>
+    let next: RouteResponder
 
     @concurrent func respond(to request: Request, context: APIContext) async throws -> Response {
         guard let path = request.head.path, path.utf8.contains(UInt8(ascii: "%")), !path.hasPrefix(KeyInPath.root),

@@ -81,7 +81,7 @@ extension Platform {
     }
 
     /// Adds the ledger verification route, which is for operators.
-    func add(operators: some RouterMethods<APIContext>) {
+    func add(operators: RouteScope) {
         let timestamps = TimestampResolver(database: services.database)
         VerificationRoutes(verification: Verification(services.database), timestamps: timestamps, result: verified)
             .add(to: operators)

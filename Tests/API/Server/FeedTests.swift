@@ -16,8 +16,8 @@ import Testing
     private static let number = ResponseSchema<Int64>.integer
 
     /// A feed that sends the three numbers after the last event id, and then stays open or ends.
-    private static func router(isEndless: Bool) -> Router<APIContext> {
-        let router = Router(context: APIContext.self)
+    private static func responder(isEndless: Bool) -> RouteResponder {
+        let table = RouteTable()
         let route = Route(.get("/feed"), "Counts.", for: .nobody, reply: .events(number)) { call in
             let start = call.lastEventID.flatMap { Int64($0) } ?? 0
             return Feed { client in
@@ -27,16 +27,16 @@ import Testing
                 if isEndless { try await Task.sleep(for: .seconds(3_600)) }
             }
         }
-        RouterGroups(nobody: router, optional: router, users: router, admins: router)
+        RouterGroups(nobody: table.root, optional: table.root, users: table.root, admins: table.root)
             .add(
                 [route],
                 RouteDependencies(bodies: RequestBodies(budget: MemoryBudget(limitBytes: 1 << 20)), timestamps: nil)
             )
-        return router
+        return RouteResponder(table)
     }
 
     @Test func aClientResumesFromItsLastEventID() async throws {
-        try await Application(router: Self.router(isEndless: false)).test(.live) { client in
+        try await Application(responder: Self.responder(isEndless: false)).test(.live) { client in
             let first = try await client.executeRequest(uri: "/feed", method: .get, headers: [:], body: nil)
             #expect(first.headers[.contentType] == "text/event-stream")
             let events = (1...3).map { "id: \($0)\nevent: number\ndata: \($0)\n\n" }.joined()
@@ -51,7 +51,7 @@ import Testing
         let (ports, port) = AsyncStream.makeStream(of: Int.self)
         let logger = Logger(label: "test") { JSONLogHandler(label: $0, level: .critical) }
         let application = Application(
-            router: Self.router(isEndless: true),
+            responder: Self.responder(isEndless: true),
             configuration: .init(address: .hostname("127.0.0.1", port: 0)),
             onServerRunning: { port.yield($0.localAddress?.port ?? 0) },
             logger: logger

@@ -1,7 +1,7 @@
 package import APIKit
 package import APIPlatform
 internal import HTTPTypes
-package import Hummingbird
+internal import Hummingbird
 internal import KVStore
 
 /// `/v1/cluster`: cluster status and administration. Restricted to operators, because it reveals addresses and key
@@ -29,7 +29,7 @@ package struct ClusterRoutes: Sendable {
 
     static let bodyBytesLimit = 4 << 10
 
-    package func add(to router: some RouterMethods<APIContext>) {
+    package func add(to router: RouteScope) {
         router.resource("/v1/cluster", [.get: status])
         router.resource("/v1/cluster/diagnostics", [.get: diagnostics])
         router.resource("/v1/cluster/partitions/{id}/transfer-leadership", [.post: transferLeadership])

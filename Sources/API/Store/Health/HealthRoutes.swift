@@ -1,6 +1,6 @@
 package import APIKit
 package import APIPlatform
-package import Hummingbird
+internal import Hummingbird
 
 /// `/livez`, `/readyz` and `/metrics`, for monitoring. They expose no user data.
 package struct HealthRoutes: Sendable {
@@ -37,7 +37,7 @@ package struct HealthRoutes: Sendable {
     }
 
     /// - Parameter operators: The routes that require an admin's token, if `/metrics` is one of them.
-    package func add(to router: some RouterMethods<APIContext>, operators: (some RouterMethods<APIContext>)?) {
+    package func add(to router: RouteScope, operators: RouteScope?) {
         router.resource("/livez", [.get: { try Self.refusal($0, $1) ?? .text("ok\n") }])
         router.resource("/readyz", [.get: ready])
         guard let operators else { return router.resource("/metrics", [.get: metrics]) }

@@ -24,8 +24,8 @@ package struct KeyValueRoutes: Sendable {
     /// The route pattern that matches any key.
     package static let pattern = "/v1/kv/**"
 
-    package func add(to router: some RouterMethods<APIContext>) {
-        router.resource(RouterPath(Self.pattern), [.get: value, .put: put, .delete: delete])
+    package func add(to router: RouteScope) {
+        router.resource(Self.pattern, [.get: value, .put: put, .delete: delete])
         router.resource("/v1/kv", [.get: pageOrValue, .put: put, .delete: delete])
     }
 

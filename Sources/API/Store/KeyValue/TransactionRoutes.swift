@@ -1,6 +1,6 @@
 package import APIKit
 internal import HTTPTypes
-package import Hummingbird
+internal import Hummingbird
 internal import KVService
 package import KVStore
 internal import NIOCore
@@ -17,7 +17,7 @@ package struct TransactionRoutes: Sendable {
         self.keys = keys
     }
 
-    package func add(to router: some RouterMethods<APIContext>) {
+    package func add(to router: RouteScope) {
         router.resource(
             "/v1/kv/transactions",
             [.get: keys.value, .put: keys.put, .delete: keys.delete, .post: commit]

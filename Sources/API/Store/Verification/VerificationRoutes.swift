@@ -2,7 +2,7 @@ package import APIKit
 package import APIPlatform
 internal import DomainBackup
 internal import HTTPTypes
-package import Hummingbird
+internal import Hummingbird
 internal import KVService
 internal import KVStore
 internal import ServiceLifecycle
@@ -20,7 +20,7 @@ package struct VerificationRoutes: Sendable {
         self.result = result
     }
 
-    package func add(to router: some RouterMethods<APIContext>) { router.resource("/v1/verify", [.post: verify]) }
+    package func add(to router: RouteScope) { router.resource("/v1/verify", [.post: verify]) }
 
     private func verify(_ request: Request, _ context: APIContext) async throws -> Response {
         let snapshotTimestamp = try await timestamps.timestamp(Query(of: request))

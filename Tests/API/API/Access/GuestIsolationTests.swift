@@ -47,7 +47,7 @@ import Testing
             client.contract = nil
             let before = scene.server.backend.contents
             var refused = 0
-            for (method, pattern) in scene.server.service.routes where method != .head {
+            for (method, pattern) in scene.server.service.routes {
                 let name = "\(method.rawValue) \(pattern)"
                 let row = name.replacing("{", with: ":").replacing("}", with: "")
                 // The other methods of a resource give 405.

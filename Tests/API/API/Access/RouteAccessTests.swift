@@ -38,7 +38,7 @@ import Testing
         }
         return try await Self.server().test { client async throws in
             var found: [Route] = []
-            for route in all where route.method != .head {
+            for route in all {
                 if route.isFeed, route.method == .get {
                     found.append(route)
                     continue

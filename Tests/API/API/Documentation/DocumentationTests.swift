@@ -15,7 +15,7 @@ import Testing
         let paths = try #require(ReadJSON(Array(document.json.text.readableBytesView))["paths"].object)
         try await server.test { client async throws in
             // Feeds do not end.
-            for (method, path) in server.service.routes where method != .head && !path.hasSuffix("/feed") {
+            for (method, path) in server.service.routes where !path.hasSuffix("/feed") {
                 let answer = try await client.send(
                     method,
                     path.replacing("{", with: "").replacing("}", with: ""),

@@ -49,10 +49,10 @@ import Testing
                     platform: platform,
                     hasSite: true
                 )
-                let router = Router(context: APIContext.self)
-                Pages.add(to: router, services, dispatcher)
+                let table = RouteTable()
+                Pages.add(to: table.root, services, dispatcher)
                 let id = try #require(EventID(world.event))
-                try await Application(router: router).test(.router) { client in
+                try await Application(responder: RouteResponder(table)).test(.router) { client in
                     let crowd = Crowd(world: world, client: client, states: states, id: id, clock: clock)
                     try await crowd.pass(.zero)
                     try await script(crowd)

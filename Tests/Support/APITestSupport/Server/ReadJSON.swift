@@ -1,7 +1,7 @@
-import FoundationEssentials
+import Foundation
 
 /// JSON decoded by a parser that is independent of the API's.
-enum ReadJSON: Decodable, Equatable, Sendable {
+enum ReadJSON: Equatable, Sendable {
     case null
     case bool(Bool)
     case int(Int)
@@ -10,25 +10,34 @@ enum ReadJSON: Decodable, Equatable, Sendable {
     case array([ReadJSON])
     case object([String: ReadJSON])
 
-    init(_ bytes: [UInt8]) { self = (try? JSONDecoder().decode(ReadJSON.self, from: Data(bytes))) ?? .null }
-
-    init(from decoder: any Decoder) throws {
-        let container = try decoder.singleValueContainer()
-        // Each wrong guess throws an error, which is slow, so the common types come first.
-        if container.decodeNil() {
+    /// `JSONDecoder` would find each value's type by throwing, and Swift Testing records a backtrace for every error.
+    init(_ bytes: [UInt8]) {
+        let isMarkupOrEmpty = bytes.isEmpty || bytes[0] == UInt8(ascii: "<")
+        guard !isMarkupOrEmpty,
+            let value = try? JSONSerialization.jsonObject(with: Data(bytes), options: .fragmentsAllowed)
+        else {
             self = .null
-        } else if let value = try? container.decode(String.self) {
-            self = .string(value)
-        } else if let value = try? container.decode(Int.self) {
-            self = .int(value)
-        } else if let value = try? container.decode([String: ReadJSON].self) {
-            self = .object(value)
-        } else if let value = try? container.decode(Bool.self) {
-            self = .bool(value)
-        } else if let value = try? container.decode([ReadJSON].self) {
-            self = .array(value)
-        } else {
-            self = .fraction(try container.decode(Double.self))
+            return
+        }
+        self.init(parsed: value)
+    }
+
+    private init(parsed value: Any) {
+        switch value {
+        case let text as String: self = .string(text)
+        case let number as NSNumber: self = ReadJSON(number: number)
+        case let members as [String: Any]: self = .object(members.mapValues(ReadJSON.init(parsed:)))
+        case let elements as [Any]: self = .array(elements.map(ReadJSON.init(parsed:)))
+        default: self = .null
+        }
+    }
+
+    private init(number: NSNumber) {
+        let fraction = ReadJSON.fraction(number.doubleValue)
+        switch String(cString: number.objCType) {
+        case "c": self = .bool(number.boolValue)
+        case "d": self = Int(exactly: number.doubleValue).map(ReadJSON.int) ?? fraction
+        default: self = Int(exactly: number).map(ReadJSON.int) ?? fraction
         }
     }
 
