@@ -22,8 +22,8 @@ class Part:
     short: list[str]
 
 
-# The upgrade trial starts from the latest release with an earlier feature level.
-TRIALS = 'old=${OLD:-$(Tests/Nightly/previous-release.sh f016da67)} && make trial NAME=trials OLD="$old"'
+# The upgrade trial needs a feature level to finalize.
+TRIALS = 'old=${OLD:-$(Tests/Nightly/previous-release.sh --earlier-level)} && make trial NAME=trials OLD="$old"'
 LONG_TESTS = "GALA_LONG_TESTS=1 make test"
 BUILDS = ["make tools", "make bench-build", "make example", "make example-client"]
 PARTS = {
