@@ -49,6 +49,7 @@ lint: python ## check formats, types, translations, templates and the manual
 		Benchmarks/Package.swift Benchmarks/Sources Fuzz/Package.swift Fuzz/Sources
 	sh Tests/Lint/core-purity.sh
 	sh Tests/Lint/numbers-once.sh
+	sh Tests/Lint/judged-seeds.sh
 	sh Tests/Lint/python.sh
 	python3 Tests/Lint/safeguards.py
 	python3 Tests/Lint/translations.py

@@ -233,6 +233,7 @@ let testSupport: [Target] = [
     .support("KVStoreHarness", ["KVStoreSamples", "Simulation"]),
     .support("NamespaceSimulation", ["KVService", "KVStore", "Raft", "Simulation"]),
     .support("TestTier", []),
+    .support("SimulationTestSupport", ["Simulation"]),
     .support("APITestSupport", ["API", "DomainHarness", .hummingbird("Testing")]),
     .support("EmbeddedNode", ["GalaCertificates", "GalaNode", "KVStore", "Raft", .logging]),
     .support("ModelStore", ["KVStore", "Raft", .locks]),
@@ -296,11 +297,11 @@ let tests: [Target] = [
     .tests("KVStore", ["KVStoreHarness", "TestTier"]),
     .tests("KVService", ["KVService", "ModelStore"]),
     .tests("TransactionExplorer", ["TransactionExplorer"]),
-    .tests("Simulation", ["KVStoreHarness", "NamespaceSimulation", "TestTier"]),
+    .tests("Simulation", ["KVStoreHarness", "NamespaceSimulation", "SimulationTestSupport", "TestTier"]),
     .tests("Node", ["GalaNode"]),
     .tests("IDGen", ["IDGen", "ModelStore"]),
     .tests("Domain", ["DomainHarness"]),
-    .tests("DomainSimulation", ["DomainSimulation", "TestTier"]),
+    .tests("DomainSimulation", ["DomainSimulation", "SimulationTestSupport", "TestTier"]),
     .tests("MailParsing", ["MailParsing", "Raft"], exclude: ["Fixtures"]),
     .tests("PDF", ["CQREncode", "PDF"]),
     .tests("Outbound", ["GalaServer", "ModelStore", .hummingbird("Testing")]),
@@ -427,7 +428,7 @@ enum Build: String {
     static let coldModules: Set = [
         "APIAccounts", "APIBooks", "APIConsole", "APIDispatch", "APIDocumentation", "APIOffice", "APIOrganizers",
         "APITestSupport", "DomainMeetings", "DomainSupport", "GalaCertificates", "GalaServer", "GalactlKit",
-        "RaftScripts",
+        "RaftScripts", "SimulationTestSupport",
     ]
 
     /// All other modules are optimized for size.

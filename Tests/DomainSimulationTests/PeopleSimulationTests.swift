@@ -1,20 +1,17 @@
 import DomainSimulation
 import Simulation
+import SimulationTestSupport
 import Testing
 
 /// The first seeds of `galasim run --workload people`.
 @Suite struct PeopleSimulationTests {
+    private let runner = SeedRunner("people", services: { PeopleWorkload(seed: $0) })
+
     @Test func noMoneyIsPaidOutTwiceWithoutAWarning() {
-        var reached: Set<String> = []
-        for seed in 1...6 as ClosedRange<UInt64> {
-            let run = SimulationRun(seed: seed, faultSeconds: 5) { PeopleWorkload(seed: $0) }
-            #expect(run.violation == nil, "again: galasim run --workload people --seconds 5 --seed \(seed)")
-            reached.formUnion(run.coverage.figures.map(\.name))
-        }
-        let expected: Set = [
+        let required: Set = [
             "payouts without a warning", "payouts rejected", "write-offs", "audits at the limit", "claims",
             "chargebacks of strangers", "moderation steps",
         ]
-        #expect(expected.subtracting(reached) == [])
+        runner.run(seeds: 1...6, seconds: 5, covering: required)
     }
 }

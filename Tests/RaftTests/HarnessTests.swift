@@ -35,6 +35,7 @@ struct HarnessTests {
     func determinism(seed: UInt64) {
         let first = RaftRun(seed: seed, steps: 2_000, isRecording: true)
         let second = RaftRun(seed: seed, steps: 2_000, isRecording: true)
+        #expect(first.violation == nil)
         #expect(first.timeline == second.timeline)
         #expect(!first.timeline.isEmpty)
     }

@@ -43,7 +43,11 @@ final class ScriptedCluster {
         if program == .newest { settle() } else { run(seconds: 3) }
     }
 
-    deinit { world.end() }
+    deinit {
+        // A test may end without `finish()`.
+        if let violation = world.violation { Issue.record("\(violation)") }
+        world.end()
+    }
 
     subscript(node: UInt64) -> SimulatedMachine { world.machine(NodeID(node)) }
 

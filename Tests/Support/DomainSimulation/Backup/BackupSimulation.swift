@@ -18,8 +18,8 @@ package enum BackupSimulation {
     }
 
     /// Runs only the old cluster.
-    package static func runBackup(seed: UInt64, faultSeconds: Int) -> SimulationRun {
-        backUp(seed: seed, faultSeconds: faultSeconds, timelineLength: nil).run
+    package static func runBackup(seed: UInt64, faultSeconds: Int, timelineLength: Int?) -> SimulationRun {
+        backUp(seed: seed, faultSeconds: faultSeconds, timelineLength: timelineLength).run
     }
 
     private static func backUp(
