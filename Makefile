@@ -8,7 +8,7 @@ TIME ?= 60
 # Build the tested versions of all Swift packages. The examples get ranges, as any dependent package does.
 export GALA_PIN_VERSIONS = 1
 # The one optimized build: `run`, `test` and `package` share it.
-SWIFT_RELEASE = SWIFT='$(SWIFT)' Plugins/Compiler/release.sh
+SWIFT_RELEASE = SWIFT='$(SWIFT)' Toolchain/release.sh
 TRIAL = Tests/EndToEnd/run.py
 # For `make check`: after a small change, most of the time goes to linking the test executable.
 CHECK_FLAGS = -debug-info-format none -Xswiftc -use-ld=lld

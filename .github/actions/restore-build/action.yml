@@ -29,7 +29,7 @@ runs:
         time=$(printf '@%s.%09d' "$(git log -1 --format=%ct)" "0x$(git rev-parse HEAD | cut -c1-7)")
         git ls-files -z | xargs -0 touch --no-create --date="$time" .git/logs/HEAD
         # The dependencies' C++ files include precompiled.h. The key covers its content.
-        touch --date=2000-01-01T00:00Z Plugins/Compiler/*
+        touch --date=2000-01-01T00:00Z Toolchain/*
 
     - name: Describe the cache
       id: describe
@@ -41,7 +41,7 @@ runs:
           swift --version 2>&1
           dpkg-query --show libc6-dev linux-libc-dev 'libstdc++-*-dev' zlib1g-dev
           nproc
-          cat Package.swift Plugins/Compiler/*
+          cat Package.swift Toolchain/*
         } | sha256sum | cut -c1-16)
         cat >>"$GITHUB_OUTPUT" <<END
         prefix=build-$digest-

@@ -14,7 +14,7 @@ runtime=shared
 [ ! -d "$toolchain/lib/swift_static" ] || runtime=static
 
 # The Swift driver finds the runtime and the macros relative to the frontend, so the wrapper needs a toolchain's layout.
-overlay=${here%/Plugins/Compiler}/.build/toolchain
+overlay=${here%/Toolchain}/.build/toolchain
 mkdir -p "$overlay/bin"
 ln -sfn "$toolchain/lib" "$overlay/lib"
 cmp -s "$here/frontend.sh" "$overlay/bin/swift-frontend" || install "$here/frontend.sh" "$overlay/bin/swift-frontend"
