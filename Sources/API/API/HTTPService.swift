@@ -90,6 +90,7 @@ public struct HTTPService: Service {
             hasSite: options.hasSite
         )
         middleware.append(ErrorPageMiddleware(dispatcher: pages))
+        middleware.append(ResponseFraming(budget: bodies.budget))
         if let platform { middleware.append(RestoreMiddleware(platform.restoreGate, sessions)) }
         let awaited = options.awaitsConfiguration ? platform?.configurationFollower : nil
         if let awaited { middleware.append(ConfigurationGate(awaited)) }

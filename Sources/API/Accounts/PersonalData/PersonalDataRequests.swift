@@ -22,8 +22,7 @@ package struct PersonalDataRequests: Sendable {
 
     // MARK: Export
 
-    /// Returns a download that is streamed a page at a time. An error on the way aborts the connection, so that a client
-    /// cannot take a partial file for a whole one.
+    /// Returns a download that is read one page at a time.
     package func export(of user: UserID, for reader: UserID) async throws -> Response {
         let allowance = exports.take(reader.description)
         guard allowance.isGranted else { throw Problem.rateLimited(allowance) }

@@ -10,7 +10,7 @@ internal import NIOCore
 /// the request, or if it is too sensitive to be stored. Otherwise it gets padding of a random length, for browsers that
 /// do not say where a request comes from. No other site can make a client send a bearer token.
 ///
-/// Also not compressed: feeds and downloads, which are streamed, and resources whose `ETag` clients send in `If-Match`,
+/// Also not compressed: feeds, downloads, and resources whose `ETag` clients send in `If-Match`,
 /// because a compressed representation needs another tag.
 package struct ResponseCompression: RouterMiddleware {
     package typealias Context = APIContext

@@ -35,6 +35,8 @@ package final class ConnectionGuard: ChannelDuplexHandler, RemovableChannelHandl
     private var isResponding = false
     /// Whether the server is shutting down.
     package private(set) var isEnding = false
+    /// Whether the client has closed its side of the connection.
+    private(set) var isInputClosed = false
     /// The number of requests whose response is incomplete.
     private var openRequests = 0
     /// The number of completely received requests.
@@ -173,6 +175,7 @@ package final class ConnectionGuard: ChannelDuplexHandler, RemovableChannelHandl
 
     package func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         if event is ChannelShouldQuiesceEvent { beginShutdown() }
+        if case ChannelEvent.inputClosed = event { isInputClosed = true }
         context.fireUserInboundEventTriggered(event)
     }
 

@@ -15,6 +15,9 @@ package final class MemoryBudget: Sendable {
     /// Whether a further reservation would leave at least half of the budget free.
     package func staysHalfFree(with bytes: Int) -> Bool { held + bytes <= limitBytes / 2 }
 
+    /// The limit for memory that only saves work. It leaves space for requests that need half of the budget free.
+    func staysThreeQuartersFree(with bytes: Int) -> Bool { held + bytes <= limitBytes / 4 }
+
     /// Reserves memory for the lifetime of the returned object. Returns nil if the budget is exhausted.
     package func reserve(_ bytes: Int) -> Reservation? {
         precondition(bytes >= 0, "a reservation must not be negative")

@@ -27,4 +27,15 @@ package struct APIContext: RequestContext {
     package var closeConnection: @Sendable () -> Void {
         { [channel] in channel.close(promise: nil) }
     }
+
+    /// Returns whether the client has closed the connection. That does not cancel the request's task.
+    func hasClientLeft() async -> Bool {
+        // A request that no listener has accepted has no connection to lose.
+        guard channel.parent != nil else { return false }
+        let isClosed = channel.eventLoop.submit { [channel] in
+            try channel.pipeline.syncOperations.handler(type: ConnectionGuard.self).isInputClosed
+        }
+        // A closed channel has no handlers.
+        return (try? await isClosed.get()) ?? true
+    }
 }

@@ -9,7 +9,7 @@ extension ReportFile {
     /// The number of attempts to read a part, a second apart, so that a download survives a change of leader.
     private static let attempts = 20
 
-    /// Returns a response that holds one part in memory at a time. An error on the way aborts the connection.
+    /// Returns a response that reads one part at a time.
     ///
     /// - Throws: 503 if too many large responses are being sent.
     package func download(within budget: MemoryBudget) throws(Problem) -> Response {

@@ -4,7 +4,7 @@ package import Hummingbird
 internal import NIOCore
 
 extension FileDownload {
-    /// Returns a response that browsers save and never display or run. It holds one part in memory at a time.
+    /// Returns a response that browsers save and never display or run. It reads one part at a time.
     package func response(to request: Request, in budget: MemoryBudget) throws(Problem) -> Response {
         var headers: HTTPFields = [
             .contentType: Self.isInert(file.mediaType) ? file.mediaType : FileUpload.unknownMediaType,

@@ -27,7 +27,6 @@ package struct BookExport: Sendable {
         hasDonors = withDonors
     }
 
-    /// An error on the way aborts the connection, so that a partial file does not look complete.
     package func response(within budget: MemoryBudget) throws -> Response {
         let reservation = try budget.reserve(responseBytes: min(summary.entryCount, Self.batchSize) * Self.lineBytes)
         let period = summary.period

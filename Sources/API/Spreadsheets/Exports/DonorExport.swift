@@ -6,7 +6,7 @@ package import Hummingbird
 internal import KVStore
 internal import NIOCore
 
-/// A list of gifts or donors as a CSV file. One page is in memory at a time.
+/// A list of gifts or donors as a CSV file, which is read one page at a time.
 package struct DonorExport: Sendable {
     /// The number of attempts to read a page, a second apart, so that a download survives a change of leader.
     private static let attempts = 20
@@ -91,7 +91,6 @@ package struct DonorExport: Sendable {
     /// A spreadsheet would round a bare number of 19 digits.
     private static func id(_ number: UInt64) -> String { "#\(number)" }
 
-    /// An error on the way aborts the connection, so that a partial file does not look complete.
     package func response(within budget: MemoryBudget) throws -> Response {
         let reservation = try budget.reserve(responseBytes: Self.reservedBytes)
         let headers: HTTPFields = [

@@ -5,7 +5,7 @@ internal import HTTPTypes
 package import Hummingbird
 internal import NIOCore
 
-/// An event's guest list as a CSV file, which is read while it is sent.
+/// An event's guest list as a CSV file, which is read one page at a time.
 package struct GuestListFile: Sendable {
     private let guests: GuestList
     private let event: EventID
@@ -21,7 +21,6 @@ package struct GuestListFile: Sendable {
         csv = GuestListCSV(zone: zone, questions: questions, hasSeating: hasSeating)
     }
 
-    /// Returns a response that holds one page in memory at a time. An error on the way aborts the connection.
     package func download(within budget: MemoryBudget) throws(Problem) -> Response {
         let reservation = try budget.reserve(responseBytes: 1 << 20)
         let headers: HTTPFields = [

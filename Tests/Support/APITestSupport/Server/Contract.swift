@@ -74,6 +74,9 @@ struct Contract: Sendable {
         }
         let mediaType = (answer.headers[.contentType] ?? "").prefix { $0 != ";" }
         guard !answer.bytes.isEmpty, method != .head else { return }
+        if !["text/event-stream", "application/jsonl"].contains(mediaType), answer.headers[.contentLength] == nil {
+            Issue.record("\(method) \(uri) has no Content-Length, so a proxy can cut it off unnoticed")
+        }
         guard let content = response["content"].object.flatMap({ $0[String(mediaType)] ?? $0["*/*"] }) else {
             Issue.record("\(method) \(uri): \(answer.status) with \(mediaType) is not described")
             return
