@@ -183,3 +183,12 @@ def test_the_limit_on_feeds_refuses_only_feeds_of_that_address(visitor, open_pag
     for path in feeds:
         assert "nginx" in visitor(FULL_HALL).send("GET", re.sub(r"{\w+}", "1", path)).expect(503).text
     visitor(FULL_HALL).give(cause, sandbox)
+
+
+def test_the_logs_have_failures_but_no_tokens(host, cluster, visitor):
+    cluster.stop()
+    visitor(NEIGHBOR).send("GET", "/rsvps/s3cr3t?token=s3cr3t", headers={"Referer": "/s3cr3t"}).expect(502)
+    cluster.start()
+    logs = "".join(log.read_text() for log in host.directory.glob("nginx*.log"))
+    assert "s3cr3t" not in logs
+    assert "GET 502" in logs

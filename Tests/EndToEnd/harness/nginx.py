@@ -18,6 +18,7 @@ def configuration(manual, folder, nodes, port, plain_port):
     plain = f"listen {ADDRESS}:{plain_port};\n" if plain_port else ""
     site, listeners = re.subn(r"listen 443\b", f"{plain}listen {ADDRESS}:{port}", site)
     assert (upstreams, listeners) == (1, 1)
+    site = site.replace("/var/log/nginx/", f"{folder}/nginx-")
     kinds = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
     paths = "".join(f"{kind}_temp_path {folder}/{kind};\n" for kind in kinds)
     # The worker must reach the private folder. nginx ignores `user` unless root starts it.
