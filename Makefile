@@ -23,7 +23,8 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 
 .DEFAULT_GOAL := help
 .PHONY: help packages python lint reference programs check mutations-apply run stop clean-data local-cluster \
-	demo demo-failover package test test-programs tools server-tests router-tests computing-tests smoke etcd-answers releases \
+	demo demo-failover package test test-programs tools typecheck-tools kills \
+	server-tests router-tests computing-tests smoke etcd-answers releases \
 	released-data released-library deployment nightly trial conformance pages-pictures pages-programs \
 	harness explore sim mutants crash chaos chaos-all chaos-programs chaos-packages fuzz example example-client papers
 
@@ -51,6 +52,7 @@ lint: python ## check formats, types, translations, templates and the manual
 	sh Tests/Lint/numbers-once.sh
 	sh Tests/Lint/judged-seeds.sh
 	sh Tests/Lint/python.sh
+	SWIFT='$(SWIFT)' python3 Tests/Lint/layers.py
 	python3 Tests/Lint/safeguards.py
 	python3 Tests/Lint/translations.py
 	python3 Tests/Lint/glossary.py
@@ -109,17 +111,24 @@ package: programs ## build the Debian package, .build/package/gala.deb
 test: MORE_PACKAGES = $(TEST_PACKAGES)
 test: packages ## lint, build, and run everything that CI runs
 	@MAKE='$(MAKE)' Tests/phases.sh programs:lint,mutations-apply,local-cluster \
-		test-programs:released-data,deployment,smoke,etcd-answers server-tests router-tests computing-tests released-library
+		test-programs:released-data,deployment,smoke,etcd-answers server-tests router-tests \
+		computing-tests:released-library,typecheck-tools,kills
 
-test-programs: # build only what `make test` runs, on top of the programs
-	$(SWIFT_RELEASE) build --product galaPackageTests
-	$(SWIFT_RELEASE) build --product release-f683285-library
+test-programs: # build the tests and the tools, on top of the programs
+	$(SWIFT_RELEASE) build --build-tests
+
+typecheck-tools: # type-check the benchmarks, fuzzers and examples
+	Tests/Lint/typecheck_tools.py
+
+kills: # kill a process three times while it writes
+	Tests/EndToEnd/CrashTrial/run.sh --kills 3 --cuts 0
 
 tools: packages # build the tools of the nightly tier and of the benchmarks
 	$(SWIFT_RELEASE) build
 
 # Tests with servers run apart from the CPU-bound ones, so that they do not miss their deadlines.
-SWIFT_TESTS = .build/release/galaPackageTests.xctest --testing-library swift-testing
+SWIFT_TESTS = GLIBC_TUNABLES=glibc.malloc.tcache_count=4096:glibc.malloc.top_pad=16777216 \
+	.build/release/galaPackageTests.xctest --testing-library swift-testing
 ROUTER_TESTS = ^API(?!Server)[A-Za-z]*Tests\.
 COMPUTING_TESTS = ^(Raft|KVStore|KVService|Simulation|Domain|DomainSimulation|TransactionExplorer)Tests\.
 
@@ -132,8 +141,9 @@ server-tests:
 router-tests:
 	$(FEW_AT_ONCE) $(SWIFT_TESTS) --filter '$(ROUTER_TESTS)'
 
+# A simulation holds its thread. With more tests than threads, an asynchronous test would wait behind each one.
 computing-tests:
-	$(SWIFT_TESTS) --filter '$(COMPUTING_TESTS)'
+	SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=$$(nproc) $(SWIFT_TESTS) --filter '$(COMPUTING_TESTS)'
 
 smoke: python # run the main journeys on real nodes, with the programs that were built last
 	$(TRIAL) smoke $(OPTIONS)

@@ -63,7 +63,7 @@ let capabilities: [Target] = [
         ]
     ),
     .capability("Reports", uses: ["Accounts", "Calendar", "Configuration", "Notifications", "Payments", "Queries"]),
-    .capability("Backup", uses: ["Accounts", "Notifications"]),
+    .capability("Backup", uses: ["Accounts"]),
     .capability(
         "Documents",
         uses: [
@@ -155,18 +155,19 @@ let api: [Target] = [
         [
             "COpenSSL", "CZlib", "DomainAPIKeys", "DomainAccounts", "DomainConfiguration",
             .httpTypes, .hummingbird(), .jwt, .lifecycle, .locks, .logging, .nio("Core"), .nio("HTTP1"), .nio("Posix"),
-            .nioExtras("HTTPTypes"),
+            .nioExtras("HTTPTypes"), .nioSSL,
         ],
         plugins: ["EmbedPageFiles"]
     ),
+    .web("Core", on: ["Kit"]),
+    .web("Store", on: ["Core"], uses: ["Backup"], ["BackupFormat", "KVService"]),
     .web(
         "Platform",
-        on: ["Kit"],
+        on: ["Core"],
         uses: ["Attachments", "Charities", "Guests"],
         ["ChildProcesses", "CQREncode", "PDF"]
     ),
     .web("Documentation", on: ["Platform"]),
-    .web("Store", on: ["Platform"], uses: ["Backup"], ["BackupFormat", "KVService"]),
     .web("Positions", on: ["Platform"], uses: ["Positions"]),
     .web("Spreadsheets", on: ["Platform"], uses: ["Commitments", "Queries"], ["CArchive", "CLibXML"]),
     .pages("Frame", on: ["Platform"], [.mustache]),
@@ -187,7 +188,7 @@ let api: [Target] = [
             .hummingbird("Core"), .hummingbird("TLS"), .nioExtras("HTTPTypesHTTP1"), .nioSSL,
         ]
     ),
-    .module("EtcdGateway", ["API", .nioExtras("Extras"), .nioExtras("HTTPTypesHTTP1"), .nioSSL]),
+    .module("EtcdGateway", ["APIStore", .nioExtras("Extras"), .nioExtras("HTTPTypesHTTP1"), .nioSSL]),
     .plugin(name: "EmbedPageFiles", capability: .buildTool(), exclude: ["embed.sh"]),
 ]
 
@@ -233,6 +234,7 @@ let testSupport: [Target] = [
     .support("KVStoreHarness", ["KVStoreSamples", "Simulation"]),
     .support("NamespaceSimulation", ["KVService", "KVStore", "Raft", "Simulation"]),
     .support("TestTier", []),
+    .support("TestAssertions", []),
     .support("SimulationTestSupport", ["Simulation"]),
     .support("APITestSupport", ["API", "DomainHarness", .hummingbird("Testing")]),
     .support("EmbeddedNode", ["GalaCertificates", "GalaNode", "KVStore", "Raft", .logging]),
@@ -359,6 +361,11 @@ let package = Package(
     ].flatMap { $0 }
 )
 
+// This target brings its own entry point, which `swift test` cannot filter. Only the optimized build needs it.
+if Build.current == .staticRuntime || Build.current == .sharedRuntime {
+    package.targets.append(.tests("Runner", in: "Tests/Runner/RunnerTests", []))
+}
+
 if Build.current == .fuzzing {
     package.targets += [
         .target(name: "CFuzzer", path: "Fuzz/Sources/CFuzzer"),
@@ -428,7 +435,7 @@ enum Build: String {
     static let coldModules: Set = [
         "APIAccounts", "APIBooks", "APIConsole", "APIDispatch", "APIDocumentation", "APIOffice", "APIOrganizers",
         "APITestSupport", "DomainMeetings", "DomainSupport", "GalaCertificates", "GalaServer", "GalactlKit",
-        "RaftScripts", "SimulationTestSupport",
+        "RaftScripts", "SimulationTestSupport", "TestAssertions",
     ]
 
     /// All other modules are optimized for size.
@@ -565,7 +572,7 @@ extension Target {
     ) -> Target {
         .testTarget(
             name: "\(name)Tests",
-            dependencies: dependencies,
+            dependencies: dependencies + ["TestAssertions"],
             path: path,
             exclude: exclude,
             swiftSettings: Build.testSettings

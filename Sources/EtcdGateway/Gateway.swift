@@ -1,5 +1,5 @@
+package import APICore
 package import APIKit
-package import APIPlatform
 internal import APIStore
 internal import DomainAPIKeys
 internal import HTTPTypes
@@ -41,7 +41,7 @@ package final class Gateway: Sendable {
     private let identity: [(name: String, value: JSON)]
     private let turns = KeyTurns()
 
-    package init(_ options: GatewayOptions, platform: Platform, authentication: Authentication) {
+    package init(_ options: GatewayOptions, platform: any CorePlatform, authentication: Authentication) {
         (self.options, self.authentication) = (options, authentication)
         (service, gate) = (platform.namespaces, platform.restoreGate)
         // FNV-1a.

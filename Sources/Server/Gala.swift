@@ -1,10 +1,14 @@
+import API
 import ArgumentParser
 import BuildInfo
 import Glibc
 
 /// Runs the program. Its executable holds only this call, so that tests need not link it.
 @MainActor
-package func runGala() async { await Gala.main() }
+package func runGala() async {
+    Assembly.install(Assembly.all)
+    await Gala.main()
+}
 
 struct Gala: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

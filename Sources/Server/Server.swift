@@ -102,7 +102,7 @@ struct Server {
         if let options = configuration.etcd, let platform {
             let gateway = Gateway(options, platform: platform.money, authentication: sessions.authentication)
             listeners.append(
-                GatewayListener(gateway, beside: http, logger: logger) { port in
+                GatewayListener(gateway, sharing: http.resources, logger: logger) { port in
                     logger.notice("Serving the etcd gateway.", metadata: ["port": .stringConvertible(port)])
                 }
             )

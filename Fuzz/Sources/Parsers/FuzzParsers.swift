@@ -1,3 +1,4 @@
+import API
 import Foundation
 import FuzzSupport
 
@@ -5,6 +6,7 @@ import FuzzSupport
 @main
 enum FuzzParsers {
     static func main() throws {
+        Assembly.install(Assembly.all)
         switch ProcessInfo.processInfo.environment["FUZZ_PARSER"] {
         case "http-heads": try FuzzHTTPHeads.main()
         case "json": try FuzzJSON.main()

@@ -1,6 +1,6 @@
 internal import Domain
 
-extension Assembly: AssemblyList {
+extension Assembly {
     package static let all: [Any.Type] = Capabilities.all + features
 
     private static let features: [Any.Type] = [

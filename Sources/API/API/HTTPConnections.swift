@@ -29,13 +29,13 @@ struct HTTPConnections: HTTPChannelHandler {
 
     let responder: Responder
     let options: HTTPOptions
-    let count: ConnectionCount
+    let resources: ListenerResources
     let directHandler: DirectHandler
 
     func setup(channel: any NIOCore.Channel, logger: Logger) -> EventLoopFuture<Value> {
         channel.eventLoop.makeCompletedFuture {
             let pipeline = channel.pipeline.syncOperations
-            let connection = ConnectionGuard(count, options)
+            let connection = resources.connectionGuard()
             if options.usesFastPath { try pipeline.addHandler(DirectRequests(directHandler, connection)) }
             var limits = NIOHTTPDecoderLimitConfiguration()
             // A 4 KiB key takes 12 KiB when percent-encoded.
@@ -60,16 +60,5 @@ struct HTTPConnections: HTTPChannelHandler {
     func handle(value connection: Value, logger: Logger) async {
         defer { withExtendedLifetime(connection) {} }
         await handleHTTP(asyncChannel: connection.asyncChannel, logger: logger)
-    }
-}
-
-extension ConnectionGuard {
-    convenience init(_ count: ConnectionCount, _ options: HTTPOptions) {
-        self.init(
-            count: count,
-            transferTimeout: .seconds(options.transferSeconds),
-            shutdownTimeout: .seconds(options.shutdownSeconds),
-            idleTimeout: .seconds(options.idleSeconds)
-        )
     }
 }

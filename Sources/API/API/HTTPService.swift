@@ -6,7 +6,7 @@ internal import HummingbirdTLS
 public import KVStore
 public import Logging
 internal import NIOCore
-package import NIOSSL
+internal import NIOSSL
 public import ServiceLifecycle
 
 /// A node's HTTP server. Run it as one of the process's services.
@@ -17,8 +17,7 @@ public struct HTTPService: Service {
     private let options: HTTPOptions
     private let logger: Logger
     private let incidents: Incidents?
-    private let connections: ConnectionCount
-    package let metrics: RequestMetrics
+    package let resources: ListenerResources
     private let responder: PathNormalizer
     private let directHandler: DirectHandler
     /// The path templates of the API's resources. Tests use them to check coverage.
@@ -53,11 +52,10 @@ public struct HTTPService: Service {
     ) {
         self.options = options
         self.logger = logger
-        incidents = platform?.notifications.incidents
+        incidents = platform?.incidents
         self.onServing = onServing
-        connections = ConnectionCount(limit: options.connectionsLimit)
         let metrics = platform?.requestMetrics ?? RequestMetrics()
-        self.metrics = metrics
+        resources = ListenerResources(options, metrics: metrics, logger: logger)
         let observation = RequestObservation(metrics: metrics, labels: Self.routeLabels)
         let bodies = RequestBodies(budget: MemoryBudget(limitBytes: options.heldBytesLimit))
         var middleware: [any RouterMiddleware<APIContext>] = []
@@ -137,7 +135,7 @@ public struct HTTPService: Service {
             cluster: inspector,
             requests: metrics,
             budget: bodies.budget,
-            connections: connections,
+            connections: resources.connections,
             maintenance: platform?.maintenance,
             work: platform?.work,
             verified: platform?.verified,
@@ -243,19 +241,11 @@ public struct HTTPService: Service {
         )
     }
 
-    /// Returns the handler that subjects another listener's connection to this server's limit and timeouts.
-    package func connectionGuard() -> ConnectionGuard { ConnectionGuard(connections, options) }
-
-    /// Returns this server's TLS for another listener, or nil if it has none.
-    package func tlsContext() throws -> NIOSSLContext? {
-        try options.tls.map { try NIOSSLContext(configuration: ServerCertificate($0, logger: logger).configuration()) }
-    }
-
     private func server() throws -> HTTPServerBuilder {
-        let plain = HTTPServerBuilder { [options, connections, directHandler] responder in
-            HTTPConnections(responder: responder, options: options, count: connections, directHandler: directHandler)
+        let plain = HTTPServerBuilder { [options, resources, directHandler] responder in
+            HTTPConnections(responder: responder, options: options, resources: resources, directHandler: directHandler)
         }
-        guard let tls = options.tls else { return plain }
-        return try .tls(plain, tlsConfiguration: try ServerCertificate(tls, logger: logger).configuration())
+        guard let tls = try resources.tlsConfiguration() else { return plain }
+        return try .tls(plain, tlsConfiguration: tls)
     }
 }

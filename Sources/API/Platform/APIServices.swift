@@ -47,4 +47,8 @@ package final class APIServices: Sendable {
         self.platform = platform
         self.hasSite = hasSite
     }
+
+    package var core: CoreServices {
+        CoreServices(sessions: sessions, hasTransactions: hasTransactions, platform: platform)
+    }
 }

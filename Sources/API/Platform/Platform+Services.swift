@@ -1,7 +1,9 @@
-internal import APIKit
+extension Platform: CorePlatform {
+    package var incidents: Incidents { notifications.incidents }
+    package var siteHooks: any SiteHooks { PlatformHooks(platform: self) }
+}
 
 extension Platform {
-    package var apiKeys: APIKeys { APIKeys(services, secrets: SystemSecrets()) }
     package var guests: GuestVisits { registry[GuestVisits.self] }
     package var reconciliation: Reconciliation { registry[Reconciliation.self] }
     package var profiles: OrganizationProfiles { registry[OrganizationProfiles.self] }

@@ -1,5 +1,4 @@
-package import API
-internal import APIKit
+package import APIKit
 internal import HTTPTypes
 package import Logging
 internal import NIOCore
@@ -18,25 +17,25 @@ package struct GatewayListener: Service, CustomStringConvertible {
     package let description = "GatewayListener"
 
     private let gateway: Gateway
-    private let http: HTTPService
+    private let resources: ListenerResources
     private let logger: Logger
     private let onServing: @Sendable (Int) -> Void
 
     /// - Parameter onServing: Called with the port once connections are accepted.
     package init(
         _ gateway: Gateway,
-        beside http: HTTPService,
+        sharing resources: ListenerResources,
         logger: Logger,
         onServing: @escaping @Sendable (Int) -> Void
     ) {
-        (self.gateway, self.http, self.logger, self.onServing) = (gateway, http, logger, onServing)
+        (self.gateway, self.resources, self.logger, self.onServing) = (gateway, resources, logger, onServing)
     }
 
     package func run() async throws {
         let group = MultiThreadedEventLoopGroup.singleton
-        let tls = gateway.options.namespace == nil ? try http.tlsContext() : nil
+        let tls = gateway.options.namespace == nil ? try resources.tlsConfiguration().map(NIOSSLContext.init) : nil
         let quiescing = ServerQuiescingHelper(group: group)
-        let observer = GatewayObserver(metrics: http.metrics, logger: logger)
+        let observer = GatewayObserver(metrics: resources.metrics, logger: logger)
         let listener = try await ServerBootstrap(group: group)
             .serverChannelOption(.backlog, value: 1_024)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
@@ -72,7 +71,7 @@ package struct GatewayListener: Service, CustomStringConvertible {
             withDecoderLimitConfiguration: limits
         )
         try pipeline.addHandler(HTTP1ToHTTPServerCodec(secure: tls != nil))
-        try pipeline.addHandler(http.connectionGuard())
+        try pipeline.addHandler(resources.connectionGuard())
         try pipeline.addHandler(GatewayConnection(gateway, observer))
     }
 }

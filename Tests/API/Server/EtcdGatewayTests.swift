@@ -151,7 +151,9 @@ import Testing
     ) async throws -> Value {
         let (ports, serving) = AsyncStream.makeStream(of: Int.self)
         let logger = Logger(label: "test") { JSONLogHandler(label: $0, level: .critical) }
-        let listener = GatewayListener(gateway, beside: scene.server.service, logger: logger) { serving.yield($0) }
+        let listener = GatewayListener(gateway, sharing: scene.server.service.resources, logger: logger) {
+            serving.yield($0)
+        }
         let group = ServiceGroup(services: [listener], logger: logger)
         async let running: Void = group.run()
         let value = try await script(try #require(await ports.first { _ in true }), group)

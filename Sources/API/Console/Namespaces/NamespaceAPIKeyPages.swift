@@ -14,7 +14,7 @@ struct NamespaceAPIKeyPages: PageGroup {
     private let keys: NamespaceAPIKeys
 
     init?(_ services: PageServices) {
-        guard let platform = services.platform, let keys = NamespaceAPIKeys(services.api) else { return nil }
+        guard let platform = services.platform, let keys = NamespaceAPIKeys(services.api.core) else { return nil }
         self.platform = platform
         self.keys = keys
     }

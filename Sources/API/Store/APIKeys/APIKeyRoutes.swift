@@ -1,13 +1,9 @@
+package import APICore
 package import APIKit
-package import APIPlatform
 internal import HTTPTypes
 internal import KVService
 
-extension APIKeysCapability: RouteProvider {
-    package static let routeGroups: [any RouteGroup.Type] = [APIKeyRoutes.self]
-}
-
-package struct APIKeyRoutes: RouteGroup {
+package struct APIKeyRoutes: CoreRouteGroup {
     package static let title = "API keys"
     package static let about = """
         A program sends its key's secret as a bearer token. A key belongs to a namespace or to an organization, and can \
@@ -25,7 +21,7 @@ package struct APIKeyRoutes: RouteGroup {
     private let keys: APIKeys
     private let namespaceKeys: NamespaceAPIKeys
 
-    package init?(_ services: APIServices) {
+    package init?(_ services: CoreServices) {
         guard let platform = services.platform, let namespaceKeys = NamespaceAPIKeys(services) else { return nil }
         keys = platform.apiKeys
         self.namespaceKeys = namespaceKeys

@@ -1,5 +1,5 @@
+package import APICore
 internal import APIKit
-package import APIPlatform
 internal import KVService
 
 /// The API keys of namespaces, for routes and pages. Keys of deleted namespaces are hidden, and removed with the next
@@ -7,14 +7,14 @@ internal import KVService
 package struct NamespaceAPIKeys: Sendable {
     package static let prefixBytes = ServiceLimits.prefixBytes
 
-    private let platform: Platform
+    private let platform: any CorePlatform
     private let revocations: RevocationFollower?
 
     /// Returns nil on a node without transactions.
-    package init?(_ services: APIServices) {
+    package init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
         self.platform = platform
-        revocations = services.users?.revocations
+        revocations = services.sessions.users?.revocations
     }
 
     package func create(_ draft: APIKey.Draft, in namespace: String, _ actor: Actor) async throws -> APIKeys.Issued {

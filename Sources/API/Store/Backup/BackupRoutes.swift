@@ -1,5 +1,5 @@
+internal import APICore
 internal import APIKit
-internal import APIPlatform
 internal import BackupFormat
 internal import DomainBackup
 internal import HTTPTypes
@@ -8,7 +8,7 @@ internal import KVStore
 internal import NIOCore
 
 /// The routes behind `galactl backup`.
-package struct BackupRoutes: RouteGroup {
+package struct BackupRoutes: CoreRouteGroup {
     static let title = "Backup"
     static let about = """
         `galactl backup` uses these routes. The rows contain password hashes and other secrets, so only the operators \
@@ -40,11 +40,11 @@ package struct BackupRoutes: RouteGroup {
     private let cluster: String
     private var restore: ClusterRestore { gate.restore }
 
-    init?(_ services: APIServices) {
+    init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
         monitor = platform.backupMonitor
         following = FollowerRoutes(monitor: monitor, effects: platform.effects)
-        incidents = platform.notifications.incidents
+        incidents = platform.incidents
         gate = platform.restoreGate
         database = platform.services.database
         cluster = platform.cluster

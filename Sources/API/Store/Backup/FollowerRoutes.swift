@@ -1,5 +1,5 @@
+internal import APICore
 internal import APIKit
-internal import APIPlatform
 internal import BackupFormat
 internal import DomainBackup
 internal import HTTPTypes

@@ -1,5 +1,5 @@
+internal import APICore
 package import APIKit
-internal import APIPlatform
 package import DomainBackup
 internal import HTTPTypes
 package import Hummingbird

@@ -1,9 +1,9 @@
+internal import APICore
 internal import APIKit
-internal import APIPlatform
 internal import KVStore
 
 /// The progress of building new indexes for existing data.
-package struct BackfillRoutes: RouteGroup {
+package struct BackfillRoutes: CoreRouteGroup {
     static let title = "Backfills"
     static let about = """
         After an upgrade is finalized, the cluster builds the new level's indexes for its existing data. Until one is \
@@ -28,7 +28,7 @@ package struct BackfillRoutes: RouteGroup {
 
     private let backfills: Backfills
 
-    init?(_ services: APIServices) {
+    init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
         backfills = Backfills(platform.services.database, capabilities: platform.registry.capabilities)
     }

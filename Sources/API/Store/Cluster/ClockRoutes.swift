@@ -1,10 +1,10 @@
+internal import APICore
 internal import APIKit
-internal import APIPlatform
 internal import HTTPTypes
 internal import KVStore
 
 /// The difference between the nodes' clocks and cluster time, and the confirmation of a jump.
-package struct ClockRoutes: RouteGroup {
+package struct ClockRoutes: CoreRouteGroup {
     static let title = "Clock"
     static let about = """
         Timers and expiry follow cluster time, which never goes back. It follows a large jump of the nodes' clocks, or \
@@ -18,7 +18,7 @@ package struct ClockRoutes: RouteGroup {
 
     private let database: Database
 
-    init?(_ services: APIServices) {
+    init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
         database = platform.services.database
     }

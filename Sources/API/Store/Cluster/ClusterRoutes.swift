@@ -1,5 +1,5 @@
+package import APICore
 package import APIKit
-package import APIPlatform
 internal import HTTPTypes
 internal import Hummingbird
 internal import KVStore
@@ -11,19 +11,19 @@ package struct ClusterRoutes: Sendable {
     let cluster: any ClusterOperator
     package let bodies: RequestBodies
     /// Nil on a node without a platform.
-    private let ledger: LedgerIdentity?
+    private let site: (any SiteHooks)?
     private let follower: ConfigurationFollower?
 
     package init(
         inspector: any ClusterInspector,
         cluster: any ClusterOperator,
         bodies: RequestBodies,
-        platform: Platform?
+        platform: (any CorePlatform)?
     ) {
         self.inspector = inspector
         self.cluster = cluster
         self.bodies = bodies
-        ledger = platform?.payments.ledger
+        site = platform?.siteHooks
         follower = platform?.configurationFollower
     }
 
@@ -49,7 +49,7 @@ package struct ClusterRoutes: Sendable {
     /// Responds without the store, so that it works while no partition has a leader.
     private func status(_ request: Request, _ context: APIContext) async throws -> Response {
         let report = await inspector.report()
-        let json = report.json(isTestMode: await ledger?.lastKnownMode == .test) { node in
+        let json = report.json(isTestMode: await site?.isTestMode == true) { node in
             follower?.version(of: node, askedAt: report.answeredBy) ?? 0
         }
         return .json(json, headers: [.cacheControl: "no-store"])
@@ -98,8 +98,7 @@ package struct ClusterRoutes: Sendable {
                 try await cluster.finalizeUpgrade(lost: lost)
             }
         }
-        // If this fails, the first node that notices the new level does it.
-        _ = try? await ledger?.adoptEarlierData()
+        await site?.upgradeWasFinalized()
         return Response(status: .noContent)
     }
 

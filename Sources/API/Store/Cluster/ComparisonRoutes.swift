@@ -1,10 +1,10 @@
+internal import APICore
 internal import APIKit
-internal import APIPlatform
 internal import HTTPTypes
 internal import KVStore
 
 /// The routes behind `galactl partition compare`.
-package struct ComparisonRoutes: RouteGroup {
+package struct ComparisonRoutes: CoreRouteGroup {
     static let title = "Comparison of replicas"
     static let about = """
         Once a day, each partition's replicas compute a checksum of their data at the same log index. A replica that \
@@ -16,7 +16,7 @@ package struct ComparisonRoutes: RouteGroup {
 
     private let database: Database
 
-    init?(_ services: APIServices) {
+    init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
         database = platform.services.database
     }

@@ -1,9 +1,9 @@
+internal import APICore
 internal import APIKit
-internal import APIPlatform
 internal import HTTPTypes
 
 /// Documents the operator routes, which are implemented separately.
-package struct OperatorOperations: RouteGroup {
+package struct OperatorOperations: CoreRouteGroup {
     static let title = "Operation"
     static let about = "Cluster administration and monitoring."
     static let problems = [refused]
@@ -13,7 +13,7 @@ package struct OperatorOperations: RouteGroup {
     private let hasPlatform: Bool
     private let metricsAccess: Access
 
-    init?(_ services: APIServices) {
+    init?(_ services: CoreServices) {
         hasPlatform = services.platform != nil
         metricsAccess = services.platform?.policy.metricsRequireToken == true ? .admins : .nobody
     }

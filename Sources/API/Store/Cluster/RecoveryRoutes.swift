@@ -1,11 +1,11 @@
+internal import APICore
 internal import APIKit
-internal import APIPlatform
 internal import DomainBackup
 internal import HTTPTypes
 internal import KVStore
 
 /// The route behind `galactl partition recover`. It is under `/v1/cluster`, which a node serves without a majority.
-package struct RecoveryRoutes: RouteGroup {
+package struct RecoveryRoutes: CoreRouteGroup {
     static let title = "Recovery"
     static let about = """
         After a majority of a partition's voters is lost for good, the surviving nodes can go on alone. Writes that \
@@ -24,7 +24,7 @@ package struct RecoveryRoutes: RouteGroup {
     private let effects: Effects
     private let followers: BackupFollowers
 
-    init?(_ services: APIServices) {
+    init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
         database = platform.services.database
         effects = platform.effects

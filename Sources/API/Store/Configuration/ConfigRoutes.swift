@@ -1,11 +1,11 @@
+internal import APICore
 package import APIKit
-internal import APIPlatform
 internal import HTTPTypes
 internal import Hummingbird
 internal import KVStore
 
 /// `/v1/config`: cluster-wide settings that administrators change at run time.
-package struct ConfigRoutes: RouteGroup {
+package struct ConfigRoutes: CoreRouteGroup {
     static let title = "Configuration"
     static let about = """
         Cluster-wide settings, which every node applies within two seconds. A stored value wins over a node's own \
@@ -20,11 +20,13 @@ package struct ConfigRoutes: RouteGroup {
 
     private let store: ConfigurationStore
     private let follower: ConfigurationFollower
+    private let siteProblems: [ProblemKind]
 
-    init?(_ services: APIServices) {
+    init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
         store = platform.configuration
         follower = platform.configurationFollower
+        siteProblems = platform.siteHooks.settingProblems
     }
 
     var routes: [Route] { ofAll + ofOne.map { $0.checkingFirst(Self.requireDynamic) } }
@@ -106,7 +108,7 @@ package struct ConfigRoutes: RouteGroup {
                 texts: texts,
                 body: ConfigSchemas.Update.read,
                 reply: ConfigSchemas.tagged,
-                problems: [.upgradeNotFinished, Self.notDynamic, .otherOrganizers, .payoutsOpen]
+                problems: [.upgradeNotFinished, Self.notDynamic] + siteProblems
             ) { call in
                 let setting = try store.declaration(of: Self.name(in: call.context))
                 guard let value = SettingValue(call.body.value) else {

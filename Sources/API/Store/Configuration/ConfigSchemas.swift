@@ -1,5 +1,5 @@
+package import APICore
 internal import APIKit
-package import APIPlatform
 internal import HTTPTypes
 internal import Hummingbird
 internal import KVStore

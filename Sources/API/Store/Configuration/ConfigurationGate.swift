@@ -1,5 +1,5 @@
+package import APICore
 package import APIKit
-package import APIPlatform
 internal import HTTPTypes
 package import Hummingbird
 internal import KVStore

@@ -1,5 +1,5 @@
+package import APICore
 internal import APIKit
-package import APIPlatform
 
 extension ClusterInspector {
     /// Returns all readiness checks of this node, as reported by `/readyz`.

@@ -1,5 +1,5 @@
+package import APICore
 package import APIKit
-package import APIPlatform
 internal import Hummingbird
 
 /// `/livez`, `/readyz` and `/metrics`, for monitoring. They expose no user data.
@@ -14,7 +14,7 @@ package struct HealthRoutes: Sendable {
     package let work: JobService?
     /// Nil on a node without a platform.
     package let verified: VerificationResult?
-    let groups: [any RouteGroup]
+    let groups: [any RouteChapter]
 
     package init(
         cluster: any ClusterInspector,
@@ -24,7 +24,7 @@ package struct HealthRoutes: Sendable {
         maintenance: MaintenanceService?,
         work: JobService?,
         verified: VerificationResult?,
-        groups: [any RouteGroup]
+        groups: [any RouteChapter]
     ) {
         self.cluster = cluster
         self.requests = requests

@@ -1,10 +1,10 @@
+internal import APICore
 internal import APIKit
-internal import APIPlatform
 internal import HTTPTypes
 internal import Hummingbird
 
 /// `/v1/jobs`: administration of background jobs.
-package struct JobRoutes: RouteGroup {
+package struct JobRoutes: CoreRouteGroup {
     static let title = "Jobs"
     static let about = """
         Follow-up work such as receipts, webhooks and timers is stored as a job in the same commit as the change, and \
@@ -32,7 +32,7 @@ package struct JobRoutes: RouteGroup {
 
     private let jobs: Jobs
 
-    init?(_ services: APIServices) {
+    init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
         jobs = platform.jobs
     }

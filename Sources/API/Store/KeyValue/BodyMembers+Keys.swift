@@ -1,5 +1,5 @@
+internal import APICore
 internal import APIKit
-internal import APIPlatform
 internal import KVService
 internal import KVStore
 

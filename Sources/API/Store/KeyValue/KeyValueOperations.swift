@@ -1,11 +1,11 @@
+internal import APICore
 internal import APIKit
-internal import APIPlatform
 internal import HTTPTypes
 internal import KVService
 internal import KVStore
 
 /// Documents the key-value routes, which are implemented separately.
-package struct KeyValueOperations: RouteGroup {
+package struct KeyValueOperations: CoreRouteGroup {
     static let title = "Keys"
     static let about = """
         Direct access to the store, in a separate key space. For operators; applications use namespaces. Values are raw \
@@ -15,7 +15,7 @@ package struct KeyValueOperations: RouteGroup {
 
     private let hasTransactions: Bool
 
-    init?(_ services: APIServices) { hasTransactions = services.hasTransactions }
+    init?(_ services: CoreServices) { hasTransactions = services.hasTransactions }
 
     var routes: [Route] {
         var (list, value) = (

@@ -1,5 +1,5 @@
+internal import APICore
 internal import APIKit
-internal import APIPlatform
 internal import HTTPTypes
 internal import Hummingbird
 internal import KVService
@@ -12,7 +12,7 @@ internal import NIOCore
 /// instead of `key`. `nextCursor` is null on the last page.
 ///
 /// A page can be several megabytes. The raw values count against the memory budget, and the JSON is generated
-/// incrementally as the client reads.
+/// incrementally.
 struct KeyValuePageResponse: Sendable {
     /// A multiple of three, so that the base64 of the pieces concatenates to that of the whole.
     private static let pieceBytes = 24 << 10

@@ -1,4 +1,4 @@
-internal import APIPlatform
+internal import APICore
 internal import KVService
 internal import KVStore
 

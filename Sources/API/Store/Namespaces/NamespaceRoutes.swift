@@ -1,12 +1,12 @@
+internal import APICore
 internal import APIKit
-internal import APIPlatform
 internal import HTTPTypes
 internal import Hummingbird
 internal import KVService
 internal import KVStore
 
 /// `/v1/namespaces`: the key-value service for applications.
-package struct NamespaceRoutes: RouteGroup {
+package struct NamespaceRoutes: CoreRouteGroup {
     static let title = "Namespaces"
     static let about = """
         The key-value service for applications: keys, transactions, watches, leases and locks. An admin creates a \
@@ -35,7 +35,7 @@ package struct NamespaceRoutes: RouteGroup {
     /// Applications have a memory budget of their own, so that their slow clients cannot use up the site's.
     let bodies = RequestBodies(budget: MemoryBudget(limitBytes: 128 << 20))
 
-    init?(_ services: APIServices) {
+    init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
         service = platform.namespaces
         authentication = services.sessions.authentication

@@ -1,5 +1,5 @@
+package import APICore
 internal import APIKit
-package import APIPlatform
 internal import NIOConcurrencyHelpers
 
 /// The result of this node's latest ledger verification, for monitoring.

@@ -1,5 +1,5 @@
+package import APICore
 package import APIKit
-package import APIPlatform
 internal import DomainBackup
 internal import HTTPTypes
 internal import Hummingbird

@@ -33,10 +33,10 @@ public struct HTTPOptions: Sendable {
     package var awaitsConfiguration = false
 
     /// Whether the fast path is enabled. Tests compare both paths.
-    var usesFastPath = true
+    package var usesFastPath = true
 
     /// The monotonic clock for rate limits, in nanoseconds.
-    var now: @Sendable () -> UInt64 = WallClock.monotonicNanoseconds
+    package var now: @Sendable () -> UInt64 = WallClock.monotonicNanoseconds
 
     /// A certificate chain and its key. Changed files are reloaded for new connections.
     public struct TLSFiles: Sendable {

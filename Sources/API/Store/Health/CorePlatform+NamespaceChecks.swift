@@ -1,10 +1,10 @@
-internal import APIPlatform
+internal import APICore
 internal import KVService
 internal import KVStore
 
-extension Platform {
+extension CorePlatform {
     /// The share of its quota from which a namespace is reported, as in the alert `GalaNamespaceNearQuota`.
-    private static let nearQuotaPercent: Int64 = 80
+    private static var nearQuotaPercent: Int64 { 80 }
 
     /// Returns nothing for a cluster without namespaces.
     func namespaceChecks() async -> [SetupCheck] {

@@ -19,4 +19,9 @@ package struct SetupCheck: Hashable, Sendable {
         self.status = status
         self.detail = detail
     }
+
+    /// Creates a check that is a warning unless it passes.
+    package init(_ name: String, _ passes: Bool, ok: String, warning: String) {
+        self.init(name, passes ? .ok : .warning, passes ? ok : warning)
+    }
 }

@@ -1,7 +1,7 @@
-internal import APIPlatform
+internal import APICore
 package import KVService
 
-extension Platform {
+extension CorePlatform {
     /// Run it as one of the process's services.
     package var namespaces: NamespaceService { registry[NamespaceService.self] }
     package var restoreGate: RestoreGate { registry[RestoreGate.self] }

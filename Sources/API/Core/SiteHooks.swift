@@ -1,0 +1,15 @@
+package import APIKit
+
+/// The site's part in the routes that administer the cluster.
+package protocol SiteHooks: Sendable {
+    /// Whether the ledger holds test money. Does not wait for the store.
+    var isTestMode: Bool { get async }
+    /// The problem kinds with which the site may refuse a change of a setting.
+    var settingProblems: [ProblemKind] { get }
+
+    /// Checks the site's set-up or, if it is off, that the node can do without it.
+    func setupChecks(hasSite: Bool) async -> [SetupCheck]
+
+    /// Called on the node that has raised the cluster's feature level.
+    func upgradeWasFinalized() async
+}

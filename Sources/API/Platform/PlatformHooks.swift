@@ -1,0 +1,68 @@
+internal import APIKit
+internal import KVStore
+
+struct PlatformHooks: SiteHooks {
+    let platform: Platform
+
+    var isTestMode: Bool { get async { await platform.payments.ledger.lastKnownMode == .test } }
+
+    var settingProblems: [ProblemKind] { [.otherOrganizers, .payoutsOpen] }
+
+    func upgradeWasFinalized() async {
+        // If this fails, the first node that notices the new level does it.
+        _ = try? await platform.payments.ledger.adoptEarlierData()
+    }
+
+    func setupChecks(hasSite: Bool) async -> [SetupCheck] { hasSite ? siteChecks : await checksWithoutSite() }
+
+    private func checksWithoutSite() async -> [SetupCheck] {
+        let level = platform.services.database.level
+        // A node with the site may have taken a payment since this one started.
+        let hasPayments = (try? await platform.payments.ledger.hasReceivedMoney()) == true
+        return [
+            SetupCheck(
+                "feature-level",
+                level >= .namespaces,
+                ok: "the cluster is at feature level \(level)",
+                warning: "namespaces are off at level \(level): run galactl upgrade finalize"
+            ),
+            hasPayments
+                ? SetupCheck(
+                    "site",
+                    .failed,
+                    "the cluster has payments: remove site.enabled, or this node cannot restart"
+                )
+                : SetupCheck("site", .ok, "it is off, and needs no mail server or gateway"),
+        ]
+    }
+
+    private var siteChecks: [SetupCheck] {
+        let level = platform.services.database.level
+        return [
+            SetupCheck(
+                "feature-level",
+                level >= .realMoney,
+                ok: "the cluster is at feature level \(level)",
+                warning: "checkout and most protections are off at level \(level): run galactl upgrade finalize"
+            ),
+            SetupCheck(
+                "site",
+                platform.site.lowercased().hasPrefix("https://"),
+                ok: "links point to \(platform.site)",
+                warning: "links point to \(platform.site), without TLS: set site.url to the public https:// address"
+            ),
+            SetupCheck(
+                "client-addresses",
+                platform.policy.knowsClientAddresses,
+                ok: "http.trustedProxies is set",
+                warning: "declined cards are not limited per client: set http.trustedProxies, to [] without a proxy"
+            ),
+            SetupCheck(
+                "listing",
+                platform.policy.listsApprovedOnly,
+                ok: "the start page lists approved organizers only",
+                warning: "anybody who signs up can appear on the start page: set events.listing to approved"
+            ),
+        ]
+    }
+}
