@@ -1,15 +1,13 @@
-#!/bin/sh
-# The Swift frontend of the Makefile's optimized builds. SwiftPM cannot set flags for a single dependency, so this script
-# turns optimization off in those that the server does not run for each request. See docs/decisions/0047.
+#!/usr/bin/env bash
+# The Swift frontend of the Makefile's optimized builds. It sets what SwiftPM cannot: the optimization of a single
+# dependency, and the number of a module's object files. See docs/decisions/0047.
 #
-# SwiftPM does not track this file: run `swift package clean` after changing the list.
+# SwiftPM does not track this file: run `swift package clean` after changing it.
 
-module=
-previous=
-for argument; do
-    [ "$previous" != -module-name ] || module=$argument
-    previous=$argument
-done
+overlay=${0%/*}/..
+frontend=$(realpath "$overlay/lib/../bin/swift-frontend")
+# The compiler spends a tenth of its time in malloc: use huge pages, and larger caches.
+export GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=4096:glibc.malloc.top_pad=67108864
 
 is_cold() {
     case $1 in
@@ -23,11 +21,42 @@ is_cold() {
     esac
 }
 
-if [ "$1" = -frontend ] && is_cold "$module"; then set -- "$@" -Onone -assert-config Release; fi
+# Only whole-module compilations have threads.
+[[ $1 == -frontend && $2 == -c && " $* " == *" -num-threads "* ]] || exec "$frontend" "$@"
 
-# Backtraces and profiles need lines, not variables.
-if [ "$1" = -frontend ] && [ "$2" = -c ]; then set -- "$@" -gline-tables-only -disable-llvm-verify; fi
+arguments=() objects=()
+while [ $# -gt 0 ]; do
+    case $1 in
+    -module-name) module=$2 && shift ;;
+    -num-threads) threads=$2 && shift ;;
+    -O | -Osize | -Onone) optimization=$1 ;;
+    -o) objects+=("$2") && shift ;;
+    -output-filelist) mapfile -t objects <"$2" && shift ;;
+    # SwiftPM opens the index to find XCTest cases, of which there are none.
+    -index-store-path) mkdir -p "$2" && shift ;;
+    -index-system-modules | -debug-info-format=* | -dwarf-version=*) ;;
+    -Xcc) arguments+=("$1" "$2") && shift ;;
+    *) arguments+=("$1") ;;
+    esac
+    shift
+done
 
-# The compiler spends a tenth of its time in malloc: use huge pages, and larger caches.
-export GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=4096:glibc.malloc.top_pad=67108864
-exec "$(realpath "${0%/*}/../lib/../bin/swift-frontend")" "$@"
+if is_cold "$module"; then
+    optimization=-Onone
+    arguments+=(-assert-config Release)
+fi
+
+# Backtraces and profiles need lines, not variables. A failed assertion of a test reports its own line.
+if [[ $module == *Tests ]]; then arguments+=(-gnone); else arguments+=(-gline-tables-only); fi
+
+if [ "$optimization" = -O ]; then
+    # Most other modules wait for these, so they generate code in parallel.
+    arguments+=(-num-threads "$threads")
+    for object in "${objects[@]}"; do arguments+=(-o "$object"); done
+else
+    # Each object file would get its own copy of the shared helper functions. SwiftPM still links one per source file.
+    arguments+=(-o "${objects[0]}")
+    tee "${objects[@]:1}" <"$overlay/empty.o" >/dev/null || exit
+fi
+
+exec "$frontend" "${arguments[@]}" -module-name "$module" "$optimization" -disable-llvm-verify

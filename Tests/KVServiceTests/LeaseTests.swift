@@ -4,7 +4,7 @@ import Testing
 @testable import KVService
 @testable import KVStore
 
-@Suite(.timeLimit(.minutes(30))) struct LeaseTests {
+@Suite(.timeLimit(.minutes(5))) struct LeaseTests {
     @Test func aLeaseEndsSoonAfterItsTTLWithItsKeysInOneCommit() async throws {
         let (world, shop) = try await World.make()
         let lease = try await shop.grant(10)
@@ -180,7 +180,7 @@ import Testing
     }
 }
 
-@Suite(.timeLimit(.minutes(30))) struct LockTests {
+@Suite(.timeLimit(.minutes(5))) struct LockTests {
     @Test func locksAreGrantedInOrderOfArrivalWithRisingTokens() async throws {
         let (_, shop) = try await World.make()
         // The later a request, the older its lease.

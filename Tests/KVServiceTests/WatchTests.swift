@@ -4,7 +4,7 @@ import Testing
 
 @testable import KVService
 
-@Suite(.timeLimit(.minutes(30))) struct WatchTests {
+@Suite(.timeLimit(.minutes(5))) struct WatchTests {
     @Test(arguments: [Duration.zero, .seconds(5)])
     func everyWriteArrivesOnceInOrderAndInWholeTransactions(wait: Duration) async throws {
         let (_, shop) = try await World.make()

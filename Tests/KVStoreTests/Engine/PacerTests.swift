@@ -4,7 +4,7 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Pauses in the engine's background work", .timeLimit(.minutes(30)))
+@Suite("Pauses in the engine's background work", .timeLimit(.minutes(5)))
 struct PacerTests {
     /// One such value fills a table, and is more than a step.
     private let value = String(repeating: "v", count: Pacer.stepBytes)

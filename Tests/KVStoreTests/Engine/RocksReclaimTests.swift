@@ -3,7 +3,7 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Returning disk space in RocksDB", .timeLimit(.minutes(30)))
+@Suite("Returning disk space in RocksDB", .timeLimit(.minutes(5)))
 struct RocksReclaimTests {
     private let range = KeyRange([1], [2])
 
