@@ -1,6 +1,7 @@
 import API
 import Foundation
 import GalaCertificates
+import TestAssertions
 import Testing
 
 @testable import GalaServer
@@ -46,34 +47,34 @@ import Testing
     }
 
     @Test func anExpiryIsAWarningThirtyDaysBeforeAndThenAFailure() throws {
-        #expect(try findings(afterDays: 69.9) == [])
+        expect(try findings(afterDays: 69.9) == [])
         for days in [70, 99.9] {
-            #expect(try findings(afterDays: days) == ["node-certificate warning", "http-certificate warning"])
+            expect(try findings(afterDays: days) == ["node-certificate warning", "http-certificate warning"])
         }
-        #expect(try findings(afterDays: 100) == ["node-certificate failed", "http-certificate failed"])
-        #expect(try findings(afterDays: 371).contains("node-authority warning"))
-        #expect(try findings(afterDays: 400).contains("node-authority failed"))
+        expect(try findings(afterDays: 100) == ["node-certificate failed", "http-certificate failed"])
+        expect(try findings(afterDays: 371).contains("node-authority warning"))
+        expect(try findings(afterDays: 400).contains("node-authority failed"))
     }
 
     @Test func aCertificateThatIsNotValidYetFails() throws {
-        #expect(try findings(afterDays: -2).contains("node-certificate failed"))
+        expect(try findings(afterDays: -2).contains("node-certificate failed"))
     }
 
     @Test func onlyTheAuthorityThatSignedTheCertificateCounts() throws {
         try issue(in: "old", authorityDays: 1, nodeDays: 1)
         try issue(in: "new", authorityDays: 4_000, nodeDays: 100)
         try write(["old/ca.pem", "own/ca.pem", "new/ca.pem"], to: "own/ca.pem")
-        #expect(try findings(afterDays: 10) == [])
-        #expect(try findings(afterDays: 400).contains("node-authority failed"))
+        expect(try findings(afterDays: 10) == [])
+        expect(try findings(afterDays: 400).contains("node-authority failed"))
         try write(["new/ca.pem"], to: "own/ca.pem")
-        #expect(try findings(afterDays: 10) == ["node-authority failed"])
+        expect(try findings(afterDays: 10) == ["node-authority failed"])
     }
 
     @Test func filesThatTheNodeCannotLoadFail() throws {
         try issue(in: "other", authorityDays: 400, nodeDays: 100)
         try write(["other/node-1.key"], to: "own/node-1.key")
-        #expect(try findings(afterDays: 0) == ["certificate-files failed", "certificate-files failed"])
+        expect(try findings(afterDays: 0) == ["certificate-files failed", "certificate-files failed"])
         try write([], to: "own/node-1.pem")
-        #expect(try findings(afterDays: 0).contains("node-certificate failed"))
+        expect(try findings(afterDays: 0).contains("node-certificate failed"))
     }
 }

@@ -1,4 +1,5 @@
 import Foundation
+import TestAssertions
 import Testing
 
 @testable import GalaServer
@@ -21,7 +22,7 @@ import Testing
 
     @Test func filesThatBelongTogetherAreNotOverwritten() throws {
         try withDirectory { directory in
-            #expect(try write(["1", "2", "3"], directory))
+            expect(try write(["1", "2", "3"], directory))
             #expect(texts(directory) == ["1\n", "2\n", "3\n"])
             #expect(throws: StartFailure.self) { try write(["4", "5", "6"], directory) }
             // One file has been removed, but the others are still in use.
@@ -35,15 +36,15 @@ import Testing
         try withDirectory { directory in
             // Interrupted while writing the drafts, which were never used.
             try Data("half".utf8).write(to: URL(filePath: directory + "/a.draft"))
-            #expect(try write(["1", "2", "3"], directory))
+            expect(try write(["1", "2", "3"], directory))
             #expect(texts(directory) == ["1\n", "2\n", "3\n"])
             // Interrupted while renaming the drafts.
             for name in ["b", "c"] {
                 try FileManager.default.moveItem(atPath: directory + "/" + name, toPath: directory + "/\(name).draft")
             }
-            #expect(try !write(["4", "5", "6"], directory))
+            expect(try !write(["4", "5", "6"], directory))
             #expect(texts(directory) == ["1\n", "2\n", "3\n"])
-            #expect(try FileManager.default.contentsOfDirectory(atPath: directory).count == 3)
+            expect(try FileManager.default.contentsOfDirectory(atPath: directory).count == 3)
         }
     }
 

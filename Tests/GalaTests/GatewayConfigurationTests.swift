@@ -1,6 +1,7 @@
 import Domain
 import FoundationEssentials
 import Outbound
+import TestAssertions
 import Testing
 
 @testable import GalaServer
@@ -15,7 +16,7 @@ import Testing
         return try Configuration(try Settings(file: nil, environment: [:], commandLine: all)).gateway
     }
 
-    @Test func noGatewayIsConfiguredWithoutAURL() throws { #expect(try gateway([:]) == nil) }
+    @Test func noGatewayIsConfiguredWithoutAURL() throws { expect(try gateway([:]) == nil) }
 
     @Test func allSettingsAreRead() throws {
         let gateway = try gateway([

@@ -1,6 +1,7 @@
 import Domain
 import FoundationEssentials
 import Outbound
+import TestAssertions
 import Testing
 
 @testable import GalaServer
@@ -31,7 +32,7 @@ import Testing
         let twilio = try #require(try outgoing(valid).twilio)
         #expect(twilio.url == "https://api.twilio.com" && twilio.sender == "+15005550006")
         for sender in ["MG" + digits, "Clean Water", "12345"] {
-            #expect(try outgoing(valid.merging(["twilio.from": sender]) { $1 }).twilio?.sender == sender)
+            expect(try outgoing(valid.merging(["twilio.from": sender]) { $1 }).twilio?.sender == sender)
         }
         for name in valid.keys {
             #expect(throws: InvalidConfiguration.self) { try outgoing(valid.filter { $0.key != name }) }
@@ -76,7 +77,7 @@ import Testing
         ("<gala@localhost>", "", "gala@localhost"),
     ])
     func senders(text: String, name: String, address: String) throws {
-        #expect(try outgoing(["mail.from": text]).sender == .init(name: name, address: address))
+        expect(try outgoing(["mail.from": text]).sender == .init(name: name, address: address))
     }
 
     @Test(arguments: [
@@ -157,7 +158,7 @@ import Testing
     }
 
     @Test func aProxyIsAHostAndAPort() throws {
-        #expect(try outgoing(["outbound.proxy": "http://proxy:3128"]).options(NotificationSecrets()).proxy != nil)
+        expect(try outgoing(["outbound.proxy": "http://proxy:3128"]).options(NotificationSecrets()).proxy != nil)
         for url in [
             "proxy:3128", "http://proxy", "socks5://proxy:1080", "http://u:p@proxy:3128", "http://proxy:3128/a",
         ] {
@@ -192,7 +193,7 @@ import Testing
 
     @Test func secretsOfInboundMailAreRead() throws {
         let secret = String(repeating: "s", count: 16)
-        #expect(try InboundSecrets(text: Data(#"{"secrets": ["\#(secret)"]}"#.utf8)).secrets == [secret])
+        expect(try InboundSecrets(text: Data(#"{"secrets": ["\#(secret)"]}"#.utf8)).secrets == [secret])
         for text in [
             "", "{}", #"{"secrets": []}"#, #"{"secrets": ["short"]}"#, #"{"secrets": ["\#(secret)"], "a": []}"#,
         ] {

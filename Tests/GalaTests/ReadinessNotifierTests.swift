@@ -2,6 +2,7 @@ import API
 import Foundation
 import Glibc
 import Synchronization
+import TestAssertions
 import Testing
 
 @testable import GalaServer
@@ -86,14 +87,14 @@ import Testing
         let running = Task { try await notice.run() }
         nowServing.finish()
         let waiting = "READY=1\nSTATUS=Serving, but not ready: partition-3-leader: none known"
-        #expect(await manager.next() == waiting)
+        expect(await manager.next() == waiting)
         inspector.isReady.store(true, ordering: .relaxed)
         var last = waiting
         while last == waiting { last = await manager.next() }
         #expect(last == "READY=1\nSTATUS=Serving")
         running.cancel()
         _ = await running.result
-        #expect(await manager.next().hasPrefix("STOPPING=1\n"))
+        expect(await manager.next().hasPrefix("STOPPING=1\n"))
     }
 
     @Test func aNodeThatStopsBeforeServingIsNotReportedAsStarted() async throws {
@@ -109,7 +110,7 @@ import Testing
         let running = Task { try await notice.run() }
         running.cancel()
         _ = await running.result
-        #expect(await manager.next().hasPrefix("STOPPING=1\n"))
+        expect(await manager.next().hasPrefix("STOPPING=1\n"))
         nowServing.finish()
     }
 

@@ -2,6 +2,7 @@ import Domain
 import Foundation
 import KVStore
 import Synchronization
+import TestAssertions
 import Testing
 
 @testable import GalactlBackup
@@ -46,13 +47,13 @@ import Testing
         try FileManager.default.moveItem(atPath: folder, toPath: away)
         for writes in [50, 1, 0] {
             await #expect(throws: Failure.self) { try await fixture.step(follower, writes: writes) }
-            #expect(try fixture.destination.names().isEmpty && fixture.health().state == .unverified)
+            expect(try fixture.destination.names().isEmpty && fixture.health().state == .unverified)
         }
         try FileManager.default.moveItem(atPath: away, toPath: folder)
         try await fixture.step(follower)
         let last = try await fixture.step(follower)
-        #expect(try fixture.history().index().windows == [first...last] && fixture.health().state == .verified)
-        #expect(try fixture.reaches(last, fixture.restore()) && fixture.cluster.state.withLock { $0.damage.isEmpty })
+        expect(try fixture.history().index().windows == [first...last] && fixture.health().state == .verified)
+        expect(try fixture.reaches(last, fixture.restore()) && fixture.cluster.state.withLock { $0.damage.isEmpty })
     }
 
     @Test func theLossOfTheLastCheckpointIsReportedWithTheNextOne() async throws {
@@ -62,9 +63,9 @@ import Testing
         let history = try fixture.history()
         try history.log.remove(#require(history.log.names().last { $0.hasSuffix(".log") }))
         let repaired = try await fixture.step(follower)
-        #expect(try fixture.health().state == .damaged && history.index().fulls.last == repaired)
+        expect(try fixture.health().state == .damaged && history.index().fulls.last == repaired)
         try await fixture.step(follower)
-        #expect(try fixture.health().state == .verified && fixture.cluster.state.withLock { $0.damage.count } == 1)
+        expect(try fixture.health().state == .verified && fixture.cluster.state.withLock { $0.damage.count } == 1)
     }
 
     @Test(arguments: [false, true])
@@ -82,9 +83,9 @@ import Testing
         fixture.options.keep = 1
         let follower = fixture.follower(to: disk)
         for _ in 0..<2 { _ = try? await fixture.step(follower, writes: 1) }
-        #expect(try !fixture.history().fulls().contains(oldest))
+        expect(try !fixture.history().fulls().contains(oldest))
         let last = try await fixture.step(follower, writes: 1)
-        #expect(try fixture.reaches(last, fixture.restore()))
+        expect(try fixture.reaches(last, fixture.restore()))
     }
 
     // MARK: Several destinations
@@ -97,16 +98,16 @@ import Testing
             if round == 2 { followers = storages.map { fixture.follower(to: $0) } }
             for (follower, storage) in zip(followers, storages) {
                 let last = try await fixture.step(follower)
-                #expect(
+                expect(
                     try fixture.restored(at: last, from: fixture.history(in: storage)) == fixture.cluster.rows(at: last)
                 )
             }
         }
-        #expect(try storages.allSatisfy { try $0.names().count == 1 && fixture.health(of: $0).state == .verified })
+        expect(try storages.allSatisfy { try $0.names().count == 1 && fixture.health(of: $0).state == .verified })
 
         fixture.cluster.advance(seconds: 700)
         for _ in 0..<2 { try await fixture.step(followers[1]) }
-        #expect(try storages.map { try fixture.health(of: $0).state } == [.late, .verified])
+        expect(try storages.map { try fixture.health(of: $0).state } == [.late, .verified])
     }
 
     @Test func aSecondDestinationWaitsForTheUpgrade() async throws {
@@ -115,13 +116,13 @@ import Testing
         let (first, second) = (fixture.follower(), fixture.follower(to: offsite))
         for _ in 0..<2 {
             let last = try await fixture.step(first)
-            #expect(try await fixture.step(second) == last && offsite.names().isEmpty)
+            expect(try await fixture.step(second) == last && offsite.names().isEmpty)
         }
         fixture.cluster.state.withLock { $0.level = BackupStatus.destinationsLevel }
         for _ in 0..<2 {
             for follower in [first, second] { try await fixture.step(follower) }
         }
-        #expect(try fixture.health().state == .verified && fixture.health(of: offsite).state == .verified)
+        expect(try fixture.health().state == .verified && fixture.health(of: offsite).state == .verified)
     }
 
     // MARK: Copies of the cluster
@@ -137,8 +138,8 @@ import Testing
         fixture.cluster.state.withLock { [snapshot] in $0 = snapshot }
 
         let diverged = try await fixture.step(paused)
-        #expect(try fixture.cluster.state.withLock { $0.isHeld } && original.index().end == last)
-        #expect(try fixture.reaches(diverged, fixture.restore("--history", fixture.history().id)))
+        expect(try fixture.cluster.state.withLock { $0.isHeld } && original.index().end == last)
+        expect(try fixture.reaches(diverged, fixture.restore("--history", fixture.history().id)))
     }
 
     @Test func aCloneThatHoldsItsEffectsBeginsAHistoryOfItsOwn() async throws {
@@ -152,10 +153,10 @@ import Testing
             clone.write(12)
             try await fixture.step(follower, writes: 0)
         }
-        #expect(try original.index().end == first && fixture.histories().count == 2)
+        expect(try original.index().end == first && fixture.histories().count == 2)
 
         let last = try await fixture.step(fixture.follower())
-        #expect(try fixture.history().id == original.id && !fixture.cluster.state.withLock { $0.isHeld })
-        #expect(try fixture.restored(at: last) == fixture.cluster.rows(at: last))
+        expect(try fixture.history().id == original.id && !fixture.cluster.state.withLock { $0.isHeld })
+        expect(try fixture.restored(at: last) == fixture.cluster.rows(at: last))
     }
 }

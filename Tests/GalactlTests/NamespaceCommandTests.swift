@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import TestAssertions
 import Testing
 
 @testable import GalactlKit
@@ -13,7 +14,7 @@ import Testing
 
     @Test func anExportThatIsCutAnywhereIsRefused() throws {
         let file = Data(Self.export(keys: 2).utf8)
-        #expect(try ExportFile(file).count == 2)
+        expect(try ExportFile(file).count == 2)
         for length in 0..<file.count {
             #expect(throws: Failure.self) { try ExportFile(file.prefix(length)) }
         }
@@ -31,7 +32,7 @@ import Testing
 
     @Test func aTransactionGetsAnIDUnlessItHasOne() throws {
         let named = Array(#"{"id": "mine", "reads": ["a"]}"#.utf8)
-        #expect(try KeyValueTransaction.identified(named) == named)
+        expect(try KeyValueTransaction.identified(named) == named)
         let body = try KeyValueTransaction.identified(Array(#" {"reads": ["a"]}"#.utf8))
         #expect(
             (try JSONSerialization.jsonObject(with: Data(body)) as? [String: Any])?.keys.sorted() == ["id", "reads"]
@@ -51,8 +52,8 @@ import Testing
 
     @Test func aCommandsStatusIsReturned() async throws {
         let command = ["sh", "-c", "exit $STATUS"]
-        #expect(try await Supervisor().run(command, variables: ["STATUS": "42"]) { .now } == 42)
-        #expect(try await Supervisor().run(["/nonexistent"], variables: [:]) { .now } == 127)
+        expect(try await Supervisor().run(command, variables: ["STATUS": "42"]) { .now } == 42)
+        expect(try await Supervisor().run(["/nonexistent"], variables: [:]) { .now } == 127)
     }
 
     @Test(arguments: [

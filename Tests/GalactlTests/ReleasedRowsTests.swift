@@ -3,6 +3,7 @@ import DomainHarness
 import Foundation
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainAPIKeys
@@ -86,8 +87,8 @@ import Testing
         }
         let before = try await figures()
         try await Backfills(Database(model), capabilities: Capabilities.all).complete()
-        #expect(try await Database(model).snapshot().state(of: .offlineSums) == .readable)
-        #expect(try await figures() == before && !before.lines.isEmpty)
+        expect(try await Database(model).snapshot().state(of: .offlineSums) == .readable)
+        expect(try await figures() == before && !before.lines.isEmpty)
     }
 
     @Test func receiptsKeepTheirNumbersInTheRegister() async throws {

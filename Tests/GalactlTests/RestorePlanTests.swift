@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import Synchronization
+import TestAssertions
 import Testing
 
 @testable import GalactlBackup
@@ -29,7 +30,7 @@ import Testing
 
         let restored = try fixture.restore("--at", noted)
         #expect(fixture.reaches(before, restored) && restored.said.contains("as of \(noted)"))
-        #expect(try fixture.reaches(mistake, fixture.restore("--at", "\(mistake)")))
+        expect(try fixture.reaches(mistake, fixture.restore("--at", "\(mistake)")))
     }
 
     @Test func aClockThatWasOnceFarBehindDoesNotPassOffLaterData() async throws {
@@ -41,7 +42,7 @@ import Testing
             fixture.cluster.state.withLock { $0.clockLeadMilliseconds = lead }
             try await fixture.step(follower)
         }
-        #expect(try fixture.reaches(before, fixture.restore("--at", noted)))
+        expect(try fixture.reaches(before, fixture.restore("--at", noted)))
     }
 
     @Test func aTimeAfterTheEndIsAnnouncedAndConfirmed() async throws {
@@ -49,13 +50,13 @@ import Testing
         let follower = fixture.follower()
         try await fixture.step(follower)
         let last = try await fixture.step(follower)
-        #expect(try fixture.reaches(last, fixture.restore("--at", clock(fixture), answer: false)))
+        expect(try fixture.reaches(last, fixture.restore("--at", clock(fixture), answer: false)))
 
         fixture.cluster.advance(seconds: 86_400)
         let script = try fixture.restore("--at", clock(fixture))
         #expect(fixture.reaches(last, script) && script.said.contains("Warning: that is 1 d 0 h before --at"))
         #expect(refusal { try fixture.restore("--at", clock(fixture), answer: false) } == "nothing was changed")
-        #expect(try fixture.reaches(last, fixture.restore("--at", clock(fixture), answer: true)))
+        expect(try fixture.reaches(last, fixture.restore("--at", clock(fixture), answer: true)))
     }
 
     @Test func eachListedEndChoosesItsHistoryAndCheckpoint() async throws {
@@ -68,7 +69,7 @@ import Testing
             ends.append(try await fixture.step(follower))
         }
         let listed = try BackupList.entries(in: fixture.destination)
-        #expect(try listed.map { try fixture.restore("--at", $0.to).timestamp } == ends)
+        expect(try listed.map { try fixture.restore("--at", $0.to).timestamp } == ends)
     }
 
     @Test func theSizeIncludesTheChanges() async throws {
@@ -78,7 +79,7 @@ import Testing
         try await fixture.step(follower, writes: 50)
         let log = try fixture.history().log
         let sizes = try log.names(after: "\(full.padded(to: 20))~").map { try log.read($0, limit: .max)?.count ?? 0 }
-        #expect(try fixture.restore().bytes == fixture.restore("--at", "\(full)").bytes + sizes.reduce(0, +))
+        expect(try fixture.restore().bytes == fixture.restore("--at", "\(full)").bytes + sizes.reduce(0, +))
     }
 
     // MARK: Bad files
@@ -104,9 +105,9 @@ import Testing
 
         #expect(refusal { try fixture.restore() }.hasSuffix("add --allow-earlier, or --at \(intact)"))
         #expect(refusal { try fixture.restore(answer: false) } == "nothing was changed")
-        #expect(try fixture.reaches(intact, fixture.restore(answer: true)))
-        #expect(try fixture.reaches(intact, fixture.restore("--allow-earlier")))
-        #expect(try !fixture.restore("--at", "\(intact)").isDamaged)
+        expect(try fixture.reaches(intact, fixture.restore(answer: true)))
+        expect(try fixture.reaches(intact, fixture.restore("--allow-earlier")))
+        expect(try !fixture.restore("--at", "\(intact)").isDamaged)
     }
 
     @Test func aBadHeaderHidesNoHistory() async throws {
@@ -116,9 +117,9 @@ import Testing
         let (late, intact) = (try await fixture.step(fixture.follower()), try fixture.history())
         try fixture.cut(damaged.storage.path(of: BackupHistory.headerName))
 
-        #expect(try BackupList.entries(in: fixture.destination).map(\.history) == [damaged.id, intact.id])
-        #expect(try fixture.reaches(late, fixture.restore("--history", intact.id)))
-        #expect(try fixture.reaches(early, fixture.restore("--history", damaged.id)))
+        expect(try BackupList.entries(in: fixture.destination).map(\.history) == [damaged.id, intact.id])
+        expect(try fixture.reaches(late, fixture.restore("--history", intact.id)))
+        expect(try fixture.reaches(early, fixture.restore("--history", damaged.id)))
     }
 
     @Test func pruneRemovesNothingWhileTheOlderBackupsAreNeeded() async throws {
@@ -130,12 +131,12 @@ import Testing
         try fixture.cut(file)
         let prune = try BackupPrune.parse(fixture.arguments + ["--keep", "1"])
         #expect(refusal { try prune.run() }.contains(file))
-        #expect(try history.index().fulls == [first, second])
+        expect(try history.index().fulls == [first, second])
 
         let (third, last) = (try await fixture.makeFull(follower), try await fixture.step(follower))
         try prune.run()
-        #expect(try history.index().windows == [third...last] && history.fulls() == [third])
-        #expect(try fixture.reaches(last, fixture.restore()))
+        expect(try history.index().windows == [third...last] && history.fulls() == [third])
+        expect(try fixture.reaches(last, fixture.restore()))
     }
 
     // MARK: Settings
@@ -155,10 +156,10 @@ import Testing
         }
         let history = try fixture.history()
         let secrets = try checkpoints[2...].map { try fixture.restoreSettings("--at", "\($0)") }
-        #expect(try secrets == ["second", "third", "third", "deleted"] && history.settingsVersions().count == 3)
+        expect(try secrets == ["second", "third", "third", "deleted"] && history.settingsVersions().count == 3)
 
         try fixture.cut(#require(fixture.paths(in: history.settingsFolder).last))
         #expect(refusal { try fixture.restoreSettings() }.hasSuffix("add --allow-earlier"))
-        #expect(try fixture.restoreSettings("--allow-earlier") == "third")
+        expect(try fixture.restoreSettings("--allow-earlier") == "third")
     }
 }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Outbound
+import TestAssertions
 import Testing
 
 @testable import GalactlBackup
@@ -12,15 +13,15 @@ import Testing
     }
 
     @Test func allOptionsAreOptionalAndDistinct() throws {
-        #expect(try Setup.parse([]).address.site == nil)
-        #expect(try Setup.parse(["--admin", "ada", "--s3-key-id", "k", "--go-live"]).backups.s3KeyID == "k")
+        expect(try Setup.parse([]).address.site == nil)
+        expect(try Setup.parse(["--admin", "ada", "--s3-key-id", "k", "--go-live"]).backups.s3KeyID == "k")
         #expect(throws: (any Error).self) { try Setup.parse(["--stripe-url", "http://stripe.example"]) }
     }
 
     @Test func aWrongFlagIsCorrectedAtTheTerminal() throws {
         var shown: [String] = []
         let dialogue = dialogue(typing: ["", " 7 "]) { shown.append($0) }
-        #expect(try dialogue.ask("Size", "--size", "seven", rule: "a number") { Int($0) } == 7)
+        expect(try dialogue.ask("Size", "--size", "seven", rule: "a number") { Int($0) } == 7)
         #expect(shown == ["!! The answer must be a number.", "!! The answer must be a number."])
     }
 
@@ -73,7 +74,7 @@ import Testing
     func onlyALocalRelayGoesWithoutTLS(answer: String, url: String, security: MailServer.Security) throws {
         let server = try #require(MailStep.Server(answer))
         #expect(server.url == url)
-        #expect(try MailStep.client(server, nil, authority: nil).security == security)
+        expect(try MailStep.client(server, nil, authority: nil).security == security)
     }
 
     @Test func aRefusedTestMessageNamesTheLikelyMistake() throws {
@@ -82,9 +83,9 @@ import Testing
             MailStep.advice(for: try MailStep.client(server, login, authority: nil), after: dialogue) ?? ""
         }
         let refusal = ["S: 250-AUTH PLAIN", "S: 554 5.7.1 Access denied"]
-        #expect(try advice([]).contains("the port"))
-        #expect(try advice(refusal).contains("user name"))
-        #expect(try advice(refusal, login: ["username": "u", "password": "p"]).isEmpty)
+        expect(try advice([]).contains("the port"))
+        expect(try advice(refusal).contains("user name"))
+        expect(try advice(refusal, login: ["username": "u", "password": "p"]).isEmpty)
     }
 
     @Test func aRefusedPasswordIsExplainedInASentence() {
@@ -96,7 +97,7 @@ import Testing
     @Test func anOAuthClientIsValidatedAsByTheNode() throws {
         let server = try #require(MailStep.Server("mail.example"))
         let client = ["username": "u", "tokenURL": "https://login.example/t", "clientID": "i", "clientSecret": "s"]
-        #expect(try MailStep.client(server, client, authority: nil).oauth != nil)
+        expect(try MailStep.client(server, client, authority: nil).oauth != nil)
         for change in [["tokenURL": "http://login.example/t"], ["password": "p"], ["clientID": ""]] {
             #expect(throws: Failure.self) { try MailStep.client(server, client.merging(change) { $1 }, authority: nil) }
         }
@@ -124,8 +125,8 @@ import Testing
 
     @Test func dataAreSetAsideOnlyWithConsent() throws {
         let step = try StripeStep.parse([])
-        #expect(try step.choosesNewLedger(hasTestMoney: true, dialogue(typing: ["Yes"])))
-        #expect(try !step.choosesNewLedger(hasTestMoney: false, dialogue(typing: [""])))
+        expect(try step.choosesNewLedger(hasTestMoney: true, dialogue(typing: ["Yes"])))
+        expect(try !step.choosesNewLedger(hasTestMoney: false, dialogue(typing: [""])))
         #expect(throws: Failure.self) { try step.choosesNewLedger(hasTestMoney: true, dialogue(typing: [""])) }
     }
 

@@ -4,6 +4,7 @@ import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
 import Raft
+import TestAssertions
 import Testing
 
 private let start: UInt64 = 1_750_000_000_000
@@ -203,6 +204,6 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
         let source = source()
         await #expect(throws: TransactionError.noLeader) { try await source.mint(1) }
         backend.failures = .none
-        #expect(try await source.mint(1).count == 1)
+        expect(try await source.mint(1).count == 1)
     }
 }

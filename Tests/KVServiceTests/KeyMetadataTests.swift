@@ -1,5 +1,6 @@
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import KVService
@@ -28,20 +29,20 @@ import Testing
         let again = try await shop.put("a")
         let new = try await record("a", shop)
         #expect(new.created == again && new.writes == 1 && new.lease == nil)
-        #expect(try await world.breaches.isEmpty)
+        expect(try await world.breaches.isEmpty)
     }
 
     @Test func nativeReadsSeePlainValues() async throws {
         let (_, shop) = try await make()
         var watch = try await shop.watch(KeySelection(), after: nil)
         let written = try await shop.put(b("1"), at: b("a"))
-        #expect(try await shop.keys.get(b("a"))?.text == "1")
-        #expect(try await shop.keys.get(b("a"), at: written)?.text == "1")
-        #expect(try await shop.export(KeySelection(), at: nil, cursor: nil).text == "a=1")
-        #expect(try await watch.next(wait: .zero).texts == ["a=1"])
+        expect(try await shop.keys.get(b("a"))?.text == "1")
+        expect(try await shop.keys.get(b("a"), at: written)?.text == "1")
+        expect(try await shop.export(KeySelection(), at: nil, cursor: nil).text == "a=1")
+        expect(try await watch.next(wait: .zero).texts == ["a=1"])
         let reads = try await shop.run { ($0.reads, $0.rangeReads) = ([b("a")], [(KeySelection(), 1)]) }.reads
         #expect(reads?.entries.first??.text == "1" && reads?.ranges.first?.items.first?.entry.text == "1")
-        #expect(try await shop.import([(b("a"), .bytes(b("1")))]).isEmpty)
+        expect(try await shop.import([(b("a"), .bytes(b("1")))]).isEmpty)
         #expect(shop.beginRead(of: b("a"), trace: "") { _ in } == nil)
         #expect(shop.beginPut([], at: b("a"), timeout: .seconds(1), trace: "") { _ in } == nil)
     }
@@ -51,17 +52,17 @@ import Testing
         try await withThrowingDiscardingTaskGroup { group in
             for _ in 0..<3 { group.addTask { _ = try await shop.put([], at: b("a")) } }
         }
-        #expect(try await record("a", shop).writes == 3)
+        expect(try await record("a", shop).writes == 3)
     }
 
     @Test func countersAndValuesWithoutRoomForTheEnvelopeAreRefused() async throws {
         let (_, shop) = try await make()
         try await shop.put("a")
-        #expect(try await code { try await shop.add(1, to: "b") } == .wrongType)
-        #expect(try await code { try await shop.import([(b("a"), .counter(1))]) } == .wrongType)
+        expect(try await code { try await shop.add(1, to: "b") } == .wrongType)
+        expect(try await code { try await shop.import([(b("a"), .counter(1))]) } == .wrongType)
         let largest = [UInt8](repeating: 0, count: KeyRecord.maxValueBytes)
-        #expect(try await code { try await shop.keys.put(largest + [0], at: b("a")) } == .invalid)
-        #expect(try await shop.contents == "a=1")
+        expect(try await code { try await shop.keys.put(largest + [0], at: b("a")) } == .invalid)
+        expect(try await shop.contents == "a=1")
         try await shop.keys.put(largest, at: b("a"))
     }
 
@@ -70,7 +71,7 @@ import Testing
         let written = try await shop.put("a")
         _ = try await world.service.change("shop", quotaBytes: 1 << 20, maxLeaseSeconds: nil)
         let later = try await world.after(kind).shop
-        #expect(try await record("a", later).created == written)
+        expect(try await record("a", later).created == written)
         await #expect(throws: TransactionError.snapshotTooOld) { try await later.records(of: [b("a")], at: written) }
     }
 }

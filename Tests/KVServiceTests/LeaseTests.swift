@@ -1,4 +1,5 @@
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import KVService
@@ -13,11 +14,11 @@ import Testing
         try await world.pass(seconds: 8, &worker)
         _ = try await shop.renewLease(lease)
         try await world.pass(seconds: 10.5, &worker)
-        #expect(try await shop.lease(lease).keys == [b("a"), b("b")])
+        expect(try await shop.lease(lease).keys == [b("a"), b("b")])
         try await world.pass(seconds: 0.5, &worker)
-        #expect(try await watch.next(wait: .zero).texts == ["-a -b"])
-        #expect(try await code { try await shop.renewLease(lease) } == .leaseNotFound)
-        #expect(try await code { try await shop.put("a", "1", .lease(lease)) } == .leaseNotFound)
+        expect(try await watch.next(wait: .zero).texts == ["-a -b"])
+        expect(try await code { try await shop.renewLease(lease) } == .leaseNotFound)
+        expect(try await code { try await shop.put("a", "1", .lease(lease)) } == .leaseNotFound)
         #expect(world.model.contents.compactMap { shop.layout.table(of: $0.key) } == [.leaseCount])
     }
 
@@ -25,8 +26,8 @@ import Testing
         let (world, shop) = try await World.make()
         let (renewed, dead) = (try await shop.grantLease(ttlSeconds: 1), try await shop.grantLease(ttlSeconds: 1))
         _ = try await shop.renewLease(renewed.id)
-        #expect(try await LeaseRemoval(world.service.database, shop.layout).expire([renewed, dead]) == (2, 1))
-        #expect(try await shop.leases(after: nil, limit: 9).leases.map(\.id) == [renewed.id])
+        expect(try await LeaseRemoval(world.service.database, shop.layout).expire([renewed, dead]) == (2, 1))
+        expect(try await shop.leases(after: nil, limit: 9).leases.map(\.id) == [renewed.id])
     }
 
     @Test func aKeyEndsOnlyWithTheLifetimeOfItsLastWrite() async throws {
@@ -41,10 +42,10 @@ import Testing
         try await shop.put("e", "2", .seconds(3_600))
         var worker = try await world.worker()
         try await world.pass(seconds: 1, &worker)
-        #expect(try await shop.contents == "a=2 b=2 c=1 d=2 e=2 f=1")
+        expect(try await shop.contents == "a=2 b=2 c=1 d=2 e=2 f=1")
         try await world.pass(seconds: 1.5, &worker)
-        #expect(try await shop.contents == "a=2 b=2 d=2 e=2")
-        #expect(try await world.breaches == [])
+        expect(try await shop.contents == "a=2 b=2 d=2 e=2")
+        expect(try await world.breaches == [])
     }
 
     @Test func expiryUsesTheReserveOfAFullDisk() async throws {
@@ -55,7 +56,7 @@ import Testing
         world.model.fillDisk { DraftParts($0).fitsReserve }
         await #expect(throws: TransactionError.diskFull) { try await shop.put("c") }
         try await world.pass(seconds: 3, &worker)
-        #expect(try await shop.contents == "")
+        expect(try await shop.contents == "")
     }
 
     @Test func aLeaseHasOnlyAsManyKeysAsOneTransactionDeletes() async throws {
@@ -63,19 +64,19 @@ import Testing
         let lease = try await shop.grant(1)
         let prefix = String(repeating: "k", count: KeyValueLimits.keyBytes - 3)
         try await shop.put(count: ServiceLimits.attachments, prefix: prefix, .lease(lease))
-        #expect(try await code { try await shop.put("more", "1", .lease(lease)) } == .limitExceeded)
+        expect(try await code { try await shop.put("more", "1", .lease(lease)) } == .limitExceeded)
         try await shop.put(prefix + "0", "2", .lease(lease))
         try await shop.keys.delete(b(prefix + "1"))
         try await shop.put("more", "1", .lease(lease))
         var worker = try await world.worker()
-        #expect(try await world.model.commitSpans { try await world.pass(seconds: 1.5, &worker) }.count == 1)
-        #expect(try await shop.contents == "")
+        expect(try await world.model.commitSpans { try await world.pass(seconds: 1.5, &worker) }.count == 1)
+        expect(try await shop.contents == "")
     }
 
     @Test func theNumberOfLeasesIsLimited() async throws {
         let (world, shop) = try await World.make()
         world.model.damage(shop.layout.key(.leaseCount), .counter(Int64(ServiceLimits.leases)))
-        #expect(try await code { try await shop.grant() } == .limitExceeded)
+        expect(try await code { try await shop.grant() } == .limitExceeded)
     }
 
     @Test func concurrentRenewalsGetTheirOwnResultsAndExpiriesShareACommit() async throws {
@@ -85,10 +86,10 @@ import Testing
         try await shop.revokeLease(leases[7])
         let renewals = leases.map { lease in Task { try await code { try await shop.renewLease(lease) } } }
         for (index, renewal) in renewals.enumerated() {
-            #expect(try await renewal.value == (index == 7 ? .leaseNotFound : nil))
+            expect(try await renewal.value == (index == 7 ? .leaseNotFound : nil))
         }
         var worker = try await world.worker()
-        #expect(try await world.model.commitSpans { try await world.pass(seconds: 1.5, &worker) }.count == 1)
+        expect(try await world.model.commitSpans { try await world.pass(seconds: 1.5, &worker) }.count == 1)
         #expect(shop.load.expiredLeases == 49)
     }
 
@@ -111,12 +112,12 @@ import Testing
         // It has held up the worker between two polls.
         world.model.advance(by: .seconds(60))
         try await world.pass(seconds: 4.5, &worker)
-        #expect(try await shop.contents == "a=1")
+        expect(try await shop.contents == "a=1")
         world.model.failures.noLeader = 1_000
         try? await worker.follow(wait: .zero)
         world.model.failures = .none
         try await world.pass(seconds: 1, &worker)
-        #expect(try await shop.contents == "")
+        expect(try await shop.contents == "")
     }
 
     @Test func aNewLeaderDoesNotRestartTheTimers() async throws {
@@ -125,10 +126,10 @@ import Testing
         var worker = try await world.worker()
         world.model.lead { _ in false }
         try await world.pass(seconds: 12, &worker)
-        #expect(try await shop.contents == "a=1")
+        expect(try await shop.contents == "a=1")
         world.model.lead { _ in true }
         try await world.pass(seconds: 0.5, &worker)
-        #expect(try await shop.contents == "")
+        expect(try await shop.contents == "")
     }
 
     @Test(arguments: World.Break.allCases)
@@ -139,19 +140,19 @@ import Testing
         let token = try await old.take("job", lease)
         let world = try await before.after(kind)
         var (shop, worker) = (try await world.shop, try await world.worker())
-        #expect(try await code { try await shop.renewLease(lease) } == .leaseNotFound)
-        #expect(try await code { try await shop.put("b", "1", .lease(lease)) } == .leaseNotFound)
-        #expect(try await code { try await shop.write(fencedBy: token) } == .staleToken)
+        expect(try await code { try await shop.renewLease(lease) } == .leaseNotFound)
+        expect(try await code { try await shop.put("b", "1", .lease(lease)) } == .leaseNotFound)
+        expect(try await code { try await shop.write(fencedBy: token) } == .staleToken)
         try await world.pass(seconds: 31, &worker)
         shop = try await world.shop
-        #expect(try await code { try await shop.grant() } == .namespaceWaiting)
-        #expect(try await code { try await shop.take("other", lease) } == .namespaceWaiting)
-        #expect(try await shop.contents == "a=1")
+        expect(try await code { try await shop.grant() } == .namespaceWaiting)
+        expect(try await code { try await shop.take("other", lease) } == .namespaceWaiting)
+        expect(try await shop.contents == "a=1")
         try await world.pass(seconds: 2, &worker)
         shop = try await world.shop
-        #expect(try await shop.contents == "")
-        #expect(try await shop.take("job", shop.grant()) > token)
-        #expect(try await world.breaches == [])
+        expect(try await shop.contents == "")
+        expect(try await shop.take("job", shop.grant()) > token)
+        expect(try await world.breaches == [])
     }
 
     @Test func aRequestThatBeganBeforeARecoveryCannotUseItsLeaseOrToken() async throws {
@@ -159,10 +160,10 @@ import Testing
         let lease = try await shop.grant()
         let token = try await shop.take("job", lease)
         _ = try await world.after(.recovery)
-        #expect(try await code { try await shop.write(fencedBy: token) } == .staleToken)
-        #expect(try await code { try await shop.put("a", "1", .lease(lease)) } == .leaseNotFound)
-        #expect(try await code { try await shop.renewLease(lease) } == .leaseNotFound)
-        #expect(try await code { try await shop.take("job", lease) } == .leaseNotFound)
+        expect(try await code { try await shop.write(fencedBy: token) } == .staleToken)
+        expect(try await code { try await shop.put("a", "1", .lease(lease)) } == .leaseNotFound)
+        expect(try await code { try await shop.renewLease(lease) } == .leaseNotFound)
+        expect(try await code { try await shop.take("job", lease) } == .leaseNotFound)
     }
 
     @Test func theWaitOutlastsALoweredMaximumUnlessAnOperatorEndsIt() async throws {
@@ -172,11 +173,11 @@ import Testing
         let world = try await before.after(.restore)
         var worker = try await world.worker()
         try await world.pass(seconds: 5, &worker)
-        #expect(try await world.shop.namespace.isWaiting)
-        #expect(try await world.service.resume("shop").waitsUntil == nil)
+        expect(try await world.shop.namespace.isWaiting)
+        expect(try await world.service.resume("shop").waitsUntil == nil)
         _ = try await world.shop.grant(1)
         try await world.pass(seconds: 0.5, &worker)
-        #expect(try await world.shop.contents == "")
+        expect(try await world.shop.contents == "")
     }
 }
 
@@ -187,12 +188,12 @@ import Testing
         let (third, second, first) = (try await shop.grant(), try await shop.grant(), try await shop.grant())
         var token = try await shop.take("job", first)
         let waiters = [try await shop.queue(for: "job", second), try await shop.queue(for: "job", third)]
-        #expect(try await shop.locks(after: nil, limit: 9).locks.map(\.holder.lease) == [first])
+        expect(try await shop.locks(after: nil, limit: 9).locks.map(\.holder.lease) == [first])
         for waiter in waiters {
-            #expect(try await shop.unlock(b("job"), token: token))
+            expect(try await shop.unlock(b("job"), token: token))
             let next = try await waiter.value
             #expect(next > token)
-            #expect(try await !shop.unlock(b("job"), token: token), "a repeated release leaves the next holder")
+            expect(try await !shop.unlock(b("job"), token: token), "a repeated release leaves the next holder")
             token = next
         }
     }
@@ -201,12 +202,12 @@ import Testing
         let (_, shop) = try await World.make()
         let (lease, other) = (try await shop.grant(), try await shop.grant())
         let token = try await shop.take("job", lease)
-        #expect(try await shop.take("job", lease) == token)
-        #expect(try await code { try await shop.take("job", other) } == .lockHeld)
+        expect(try await shop.take("job", lease) == token)
+        expect(try await code { try await shop.take("job", other) } == .lockHeld)
         let waiter = try await shop.queue(for: "job", other)
         waiter.cancel()
-        #expect(try await code { try await waiter.value } == .lockHeld)
-        #expect(try await shop.lockState(b("job"))?.waiters == 0)
+        expect(try await code { try await waiter.value } == .lockHeld)
+        expect(try await shop.lockState(b("job"))?.waiters == 0)
         try await shop.take("job/2", other)
     }
 
@@ -222,8 +223,8 @@ import Testing
             try await shop.revokeLease(lease)
         }
         try await shop.revokeLease(holder)
-        #expect(try await code { try await waiter.value } == outcome)
-        #expect(try await shop.lockState(b("job")) == nil)
+        expect(try await code { try await waiter.value } == outcome)
+        expect(try await shop.lockState(b("job")) == nil)
     }
 
     @Test func onlyTheHoldersTokenCommits() async throws {
@@ -234,7 +235,7 @@ import Testing
         let queued = try #require(
             world.model.contents.filter { shop.layout.table(of: $0.key) == .locks }.map(\.entry.version).max()
         )
-        #expect(try await code { try await shop.write(fencedBy: queued) } == .staleToken)
+        expect(try await code { try await shop.write(fencedBy: queued) } == .staleToken)
         try await shop.write(fencedBy: token)
         // The lock is lost between the transaction's snapshot and its commit.
         await #expect(throws: TransactionError.self) {
@@ -243,7 +244,7 @@ import Testing
                 try await shop.revokeLease(first)
             }
         }
-        #expect(try await code { try await shop.write(fencedBy: token) } == .staleToken)
+        expect(try await code { try await shop.write(fencedBy: token) } == .staleToken)
         try await shop.write(fencedBy: waiter.value)
     }
 }

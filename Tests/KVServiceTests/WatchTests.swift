@@ -1,5 +1,6 @@
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import KVService
@@ -18,8 +19,8 @@ import Testing
         #expect(page.texts == ["a1=1", "a1=2", "-a1 a2=#3"])
         let cursor = WatchCursor(watch.cursor(after: page.commits[0]).description)
         var resumed = try await shop.watch(KeySelection(key: b("a1")), after: cursor)
-        #expect(try await resumed.next(wait: wait).texts == ["a1=2", "-a1"])
-        #expect(try await watch.next(wait: .zero).texts == [])
+        expect(try await resumed.next(wait: wait).texts == ["a1=2", "-a1"])
+        expect(try await watch.next(wait: .zero).texts == [])
     }
 
     @Test(arguments: [Duration.zero, .seconds(5)])
@@ -28,9 +29,9 @@ import Testing
         var watch = try await shop.watch(KeySelection(), after: nil)
         try await shop.put("a")
         world.model.forget(before: try await shop.put("a"))
-        #expect(try await code { try await watch.next(wait: wait) } == .cursorExpired)
+        expect(try await code { try await watch.next(wait: wait) } == .cursorExpired)
         watch = try await shop.watch(KeySelection(), after: shop.cursor(at: world.now.advanced(by: .seconds(60))))
-        #expect(try await code { try await watch.next(wait: wait) } == .invalid)
+        expect(try await code { try await watch.next(wait: wait) } == .invalid)
     }
 
     @Test func anIdleWatchersCursorAdvances() async throws {
@@ -45,7 +46,7 @@ import Testing
             world.model.advance(by: .seconds(1))
             return shop.load.waiters == 0
         }
-        #expect(try await idle.value > other)
+        expect(try await idle.value > other)
     }
 
     /// They park, take over the polling from each other, and some leave early.
@@ -76,9 +77,9 @@ import Testing
         var first = try await shop.watch(KeySelection(), after: nil)
         var second = try await shop.watch(KeySelection(key: b("a")), after: first.cursor)
         try await shop.put("a")
-        #expect(try await first.next(wait: .seconds(5)).texts == ["a=1"])
+        expect(try await first.next(wait: .seconds(5)).texts == ["a=1"])
         world.model.failures.noLeader = 1_000
-        #expect(try await second.next(wait: .seconds(5)).texts == ["a=1"])
+        expect(try await second.next(wait: .seconds(5)).texts == ["a=1"])
     }
 
     @Test func aWatcherThatFallsBehindTheBufferSkipsNothing() async throws {
@@ -88,7 +89,7 @@ import Testing
         var versions: [Timestamp] = []
         for _ in 0..<8 {
             versions.append(try await shop.keys.put([UInt8](repeating: 0, count: 1 << 20), at: [1]))
-            #expect(try await fast.next(wait: .seconds(5)).commits.map(\.timestamp) == versions.suffix(1))
+            expect(try await fast.next(wait: .seconds(5)).commits.map(\.timestamp) == versions.suffix(1))
         }
         var seen: [Timestamp] = []
         while seen.last != versions.last { seen += try await slow.next(wait: .seconds(5)).commits.map(\.timestamp) }
@@ -102,7 +103,7 @@ import Testing
         world.model.failures.noLeader = 1_000
         await #expect(throws: TransactionError.noLeader) { try await watch.next(wait: .seconds(5)) }
         world.model.failures = .none
-        #expect(try await watch.next(wait: .seconds(5)).texts == ["a=1"])
+        expect(try await watch.next(wait: .seconds(5)).texts == ["a=1"])
     }
 
     @Test(arguments: World.Break.allCases)
@@ -111,11 +112,11 @@ import Testing
         var open = try await old.watch(KeySelection(), after: nil)
         let version = try await old.put("a")
         let shop = try await world.after(kind).service.open("shop")
-        #expect(try await code { try await shop.watch(KeySelection(), after: open.cursor) } == .cursorExpired)
+        expect(try await code { try await shop.watch(KeySelection(), after: open.cursor) } == .cursorExpired)
         await #expect(throws: TransactionError.snapshotTooOld) { try await shop.keys.get(b("a"), at: version) }
-        if kind == .recovery { #expect(try await code { try await open.next(wait: .zero) } == .cursorExpired) }
+        if kind == .recovery { expect(try await code { try await open.next(wait: .zero) } == .cursorExpired) }
         var watch = try await shop.watch(KeySelection(), after: nil)
         try await shop.put("b")
-        #expect(try await watch.next(wait: .seconds(5)).texts == ["b=1"])
+        expect(try await watch.next(wait: .seconds(5)).texts == ["b=1"])
     }
 }

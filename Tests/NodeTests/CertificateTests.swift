@@ -1,6 +1,7 @@
 import Foundation
 import GalaNode
 import NIOSSL
+import TestAssertions
 import Testing
 
 @testable import GalaCertificates
@@ -14,8 +15,8 @@ struct CertificateTests {
         let files = try first.issue(node: 5, hosts: ["gala.example", "10.0.0.7"], in: directory.path)
         let before = try files.contents()
         let second = try CertificateAuthority.create(in: directory.path)
-        #expect(try second.issue(node: 5, hosts: ["gala.example", "10.0.0.7"], in: directory.path) == files)
-        #expect(try files.contents() == before)
+        expect(try second.issue(node: 5, hosts: ["gala.example", "10.0.0.7"], in: directory.path) == files)
+        expect(try files.contents() == before)
     }
 
     @Test("only the owner may read the files")
@@ -72,7 +73,7 @@ struct CertificateTests {
         #expect(third.certificate != second.certificate)
         let other = try CertificateAuthority.create(in: directory.path + "/other")
         _ = try other.issue(node: 5, hosts: ["other.example"], in: directory.path, now: now)
-        #expect(try files.contents().certificate != third.certificate)
+        expect(try files.contents().certificate != third.certificate)
     }
 
     @Test("an incomplete authority is not replaced")
@@ -126,7 +127,7 @@ struct CertificateTests {
         try Data((chain[1] + chain[0]).utf8).write(to: URL(filePath: path + "/chain.pem"))
         let end = try #require(CertificateSummary.end(ofFile: node.certificate))
         #expect(CertificateSummary.end(ofFile: path + "/chain.pem") == end)
-        #expect(try #require(CertificateSummary.end(ofFile: path + "/ca.pem")) > end)
+        expect(try #require(CertificateSummary.end(ofFile: path + "/ca.pem")) > end)
         try Data("nothing".utf8).write(to: URL(filePath: path + "/none.pem"))
         #expect(CertificateSummary.end(ofFile: path + "/none.pem") == nil)
         #expect(CertificateSummary.end(ofFile: path + "/missing.pem") == nil)

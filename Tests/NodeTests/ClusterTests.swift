@@ -1,5 +1,6 @@
 import KVStore
 import Raft
+import TestAssertions
 import Testing
 
 @testable import GalaNode
@@ -12,16 +13,16 @@ struct ClusterTests {
         try await cluster.startAll()
         let leader = try await cluster.waitForLeader()
         try await cluster.put("a", "1")
-        for id in cluster.ids { #expect(try await cluster.read("a", at: id) == "1") }
+        for id in cluster.ids { expect(try await cluster.read("a", at: id) == "1") }
 
         await cluster.stop(leader)
         try await cluster.put("b", "2")
         let others = cluster.ids.filter { $0 != leader }
-        for id in others { #expect(try await cluster.read("b", at: id) == "2") }
+        for id in others { expect(try await cluster.read("b", at: id) == "2") }
 
         try await cluster.start(leader)
-        #expect(try await cluster.read("b", at: leader) == "2")
-        #expect(try await cluster.read("a", at: leader) == "1")
+        expect(try await cluster.read("b", at: leader) == "2")
+        expect(try await cluster.read("a", at: leader) == "1")
         await cluster.stopAll()
     }
 
@@ -32,7 +33,7 @@ struct ClusterTests {
         for number in 0..<50 { try await cluster.put("key \(number)", "\(number)") }
         await cluster.stopAll()
         for id in cluster.ids { try await cluster.start(id) }
-        for number in [0, 17, 49] { #expect(try await cluster.read("key \(number)", at: NodeID(1)) == "\(number)") }
+        for number in [0, 17, 49] { expect(try await cluster.read("key \(number)", at: NodeID(1)) == "\(number)") }
         await cluster.stopAll()
     }
 
@@ -82,7 +83,7 @@ struct ClusterTests {
             return (try await cluster.status(of: leader)?.base.index.rawValue ?? 0) > 50
         }
         try await cluster.start(follower)
-        #expect(try await cluster.read("key 199", at: follower)?.count == 100)
+        expect(try await cluster.read("key 199", at: follower)?.count == 100)
         await cluster.stopAll()
     }
 
@@ -153,7 +154,7 @@ struct ClusterTests {
             return true
         }
         fails.turnOn()
-        #expect(try await node.put(CommandID(2), [1], [2]) == .unknown)
+        expect(try await node.put(CommandID(2), [1], [2]) == .unknown)
         #expect(codes.withLock { $0 } == [Node.failureCode])
         await #expect(throws: NodeStopped.self) { try await node.withLoop { _ in } }
         await node.stop()

@@ -1,6 +1,7 @@
 import KVStore
 import NIOCore
 import NIOPosix
+import TestAssertions
 import Testing
 
 @testable import GalaNode
@@ -79,8 +80,8 @@ struct LoopThreadTests {
         let callers = [group.next(), group.next()]
         let replies = ReplyBatches(loop)
         #expect(replies.caller == nil)
-        #expect(try await loop.eventLoop.submit { replies.caller == nil }.get())
-        #expect(try await callers[1].submit { replies.caller === callers[1] }.get())
+        expect(try await loop.eventLoop.submit { replies.caller == nil }.get())
+        expect(try await callers[1].submit { replies.caller === callers[1] }.get())
         let given = Monitor<[[Int]]>([[], []])
         loop.enqueue {
             for number in 0..<100 {

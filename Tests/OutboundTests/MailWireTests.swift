@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import GalaServer
@@ -51,10 +52,10 @@ import Testing
 
     @Test func fragmentedRepliesAreParsed() throws {
         var received = Array("250-one\r\n250 t".utf8)
-        #expect(try MailReply.take(from: &received) == nil)
+        expect(try MailReply.take(from: &received) == nil)
         received += Array("wo\r\n354\r\n".utf8)
-        #expect(try MailReply.take(from: &received) == MailReply(code: 250, lines: ["one", "two"]))
-        #expect(try MailReply.take(from: &received) == MailReply(code: 354, lines: [""]))
+        expect(try MailReply.take(from: &received) == MailReply(code: 250, lines: ["one", "two"]))
+        expect(try MailReply.take(from: &received) == MailReply(code: 354, lines: [""]))
         #expect(received.isEmpty)
     }
 

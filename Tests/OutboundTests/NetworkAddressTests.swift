@@ -1,6 +1,7 @@
 import CCurl
 import Domain
 import Glibc
+import TestAssertions
 import Testing
 
 @testable import Outbound
@@ -17,7 +18,7 @@ import Testing
         "fe80::1", "fe80::1%eth0", "fec0::1", "ff02::1", "4000::1",
     ])
     func privateAddressesAreRecognized(text: String) throws {
-        #expect(try #require(NetworkAddress(host: text)).isPublic == false)
+        expect(try #require(NetworkAddress(host: text)).isPublic == false)
     }
 
     @Test(arguments: [
@@ -28,15 +29,15 @@ import Testing
         "3ffe::1",
     ])
     func publicAddressesAreRecognized(text: String) throws {
-        #expect(try #require(NetworkAddress(host: text)).isPublic)
+        expect(try #require(NetworkAddress(host: text)).isPublic)
     }
 
     @Test func onlyThisMachineIsLoopback() throws {
         for text in ["127.0.0.1", "127.1", "::1", "[::1]", "::ffff:127.0.0.1", "localhost", "a.LocalHost."] {
-            #expect(try #require(NetworkAddress(host: text)).isLoopback, "\(text)")
+            expect(try #require(NetworkAddress(host: text)).isLoopback, "\(text)")
         }
         for text in ["10.0.0.1", "::2", "::", "0.0.0.0", "128.0.0.1"] {
-            #expect(try #require(NetworkAddress(host: text)).isLoopback == false, "\(text)")
+            expect(try #require(NetworkAddress(host: text)).isLoopback == false, "\(text)")
         }
         for text in [
             "127.example.org", "localhost.example.org", "example.org", "", "1.2.3.4.5", "256.1.1.1", ":::", "1::2::3",

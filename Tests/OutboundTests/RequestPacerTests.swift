@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import Outbound
@@ -35,7 +36,7 @@ import Testing
     @Test func theQueueAdmitsEveryRequestThatCanWait() async {
         let queue = RequestQueue(RequestRate(standard: 100, liveNodes: 1))
         await withDiscardingTaskGroup { group in
-            for _ in 0..<40 { group.addTask { #expect(await queue.admit(.poll, by: start + .seconds(3_600))) } }
+            for _ in 0..<40 { group.addTask { expect(await queue.admit(.poll, by: start + .seconds(3_600))) } }
         }
     }
 

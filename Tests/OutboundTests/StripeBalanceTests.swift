@@ -1,5 +1,6 @@
 import Domain
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import GalaServer
@@ -20,13 +21,13 @@ import Testing
             let (manual, automatic) = (try #require(ids.first), try #require(ids.last))
             _ = try await server.charge(Money(5_000, "USD"))
 
-            #expect(try await gateway.fetchPayout(manual, timeout: Self.timeout).get().listing == .unavailable)
+            expect(try await gateway.fetchPayout(manual, timeout: Self.timeout).get().listing == .unavailable)
             await #expect(throws: GatewayError.self) {
                 try await gateway.transactions(inPayout: manual, after: nil, timeout: Self.timeout).get()
             }
-            #expect(try await gateway.fetchPayout(automatic, timeout: Self.timeout).get().listing == .inProgress)
+            expect(try await gateway.fetchPayout(automatic, timeout: Self.timeout).get().listing == .inProgress)
             try await server.post("/dashboard/reconcile-payout", "payout=\(automatic)")
-            #expect(try await gateway.fetchPayout(automatic, timeout: Self.timeout).get().listing == .available)
+            expect(try await gateway.fetchPayout(automatic, timeout: Self.timeout).get().listing == .available)
 
             let newer = try await gateway.transactions(inPayout: automatic, after: nil, timeout: Self.timeout).get()
             let older = try await gateway.transactions(inPayout: automatic, after: newer.cursor, timeout: Self.timeout)
@@ -86,7 +87,7 @@ import Testing
             let movements = try await server.gateway.fetchDispute(id, timeout: Self.timeout).get().movements
             #expect(movements.map(\.amount) == [-10_000, returned] && movements.map(\.fee) == [0, 0])
             #expect(movements[0].settled?.amount == -11_700 && movements[0].settled?.fee == 1_500)
-            #expect(
+            expect(
                 try await server.transactions().all.map(\.money)
                     == [10_000, -10_000, returned].map { Money($0, "EUR") }
             )
@@ -101,7 +102,7 @@ import Testing
             let first = try await server.transactions()
             #expect(first.all.map(\.settled?.amount) == Array(1...250))
             try await server.post("/dashboard/fee", "currency=usd&amount=7")
-            #expect(try await server.transactions(after: first.cursor).all.last?.settled?.amount == -7)
+            expect(try await server.transactions(after: first.cursor).all.last?.settled?.amount == -7)
         }
     }
 

@@ -4,6 +4,7 @@ import HTTPTypes
 import HummingbirdTesting
 import NIOCore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import GalaServer
@@ -45,7 +46,7 @@ import Testing
             #expect(listed.map(\.id) == [second.id, first.id])
             #expect(listed.allSatisfy { $0.memo == request.memo && $0.created != nil })
             for (intent, address) in [(first.id, "ada@example.org"), (stranger.id, nil)] {
-                #expect(try await server.gateway.payerAddress(ofIntent: intent, timeout: Self.timeout).get() == address)
+                expect(try await server.gateway.payerAddress(ofIntent: intent, timeout: Self.timeout).get() == address)
             }
         }
     }
@@ -74,7 +75,7 @@ import Testing
             let declined = try await server.gateway.fetchSession(made.id, timeout: Self.timeout).get()
             #expect(declined.status == .open && declined.intent?.decline?.declineCode == "generic_decline")
             let intent = try #require(declined.intent?.id)
-            #expect(
+            expect(
                 await server.gateway.cancelIntent(intent, attempt: 2, timeout: Self.timeout).error?.kind == .rejected
             )
 
@@ -86,7 +87,7 @@ import Testing
             #expect(paid.status == .complete && paid.url == nil && paid.keptCard == nil)
             #expect(paid.intent?.id == intent && paid.intent?.fee == 25 && paid.intent?.decline == nil)
             #expect(paid.intent?.payment == PaymentID(7) && paid.intent?.ledger == "L1")
-            #expect(try await server.gateway.account(timeout: Self.timeout).get().balances == [Money(2_475, "USD")])
+            expect(try await server.gateway.account(timeout: Self.timeout).get().balances == [Money(2_475, "USD")])
             let stored = try await server.journal.read { book, now in book.session(made.id, at: now)?.parameters }
             #expect(
                 stored?.locale == "de" && stored?.description == "Donation 7"
@@ -99,17 +100,17 @@ import Testing
         try await SandboxServer.run { server in
             let made = try await server.gateway.createSession(Self.request(), attempt: 1, timeout: Self.timeout).get()
             for attempt in 2...3 as ClosedRange<UInt64> {
-                #expect(
+                expect(
                     try await server.gateway.expireSession(made.id, attempt: attempt, timeout: Self.timeout).get()
                         .status == .expired
                 )
             }
-            #expect(try await server.post("/checkout/\(made.id)", Self.good).status == .gone)
+            expect(try await server.post("/checkout/\(made.id)", Self.good).status == .gone)
             let abandoned = try await server.gateway.createSession(Self.request(), attempt: 4, timeout: Self.timeout)
                 .get()
             _ = try await server.journal.read { book, now in book.balance(at: now + 32 * 60_000).count }
-            #expect(try await server.gateway.fetchSession(abandoned.id, timeout: Self.timeout).get().status == .expired)
-            #expect(try await server.transactions().all.isEmpty)
+            expect(try await server.gateway.fetchSession(abandoned.id, timeout: Self.timeout).get().status == .expired)
+            expect(try await server.transactions().all.isEmpty)
         }
     }
 
@@ -123,7 +124,7 @@ import Testing
             }
             let made = try await server.gateway.createSession(request, attempt: 1, timeout: Self.timeout).get()
             try await server.post("/checkout/\(made.id)", Self.bad)
-            #expect(try await server.gateway.fetchSession(made.id, timeout: Self.timeout).get().keptCard == nil)
+            expect(try await server.gateway.fetchSession(made.id, timeout: Self.timeout).get().keptCard == nil)
             try await server.post("/checkout/\(made.id)", Self.good)
             let done = try await server.gateway.fetchSession(made.id, timeout: Self.timeout).get()
             #expect(done.status == .complete && done.reference == (isSetup ? "gift-9" : nil))
@@ -138,8 +139,8 @@ import Testing
                 attempt: 3,
                 timeout: Self.timeout
             )
-            #expect(try paid.get().status == .succeeded)
-            #expect(try await server.transactions().all.count == (isSetup ? 1 : 2))
+            expect(try paid.get().status == .succeeded)
+            expect(try await server.transactions().all.count == (isSetup ? 1 : 2))
         }
     }
 
@@ -158,11 +159,11 @@ import Testing
             #expect(gateway.fault(in: Money(30, "USD"))?.detail == "must be at least 0.50 USD: cards cannot pay less")
             #expect(gateway.fault(in: Money(100_000_000, "USD"))?.code == "unsupported-amount")
             #expect(gateway.fault(in: Money(30, "GBP")) == nil && gateway.fault(in: Money(99_999_999, "USD")) == nil)
-            #expect(
+            expect(
                 await gateway.createSession(Self.request(30), attempt: 1, timeout: Self.timeout).error?.kind
                     == .amountTooSmall
             )
-            #expect(
+            expect(
                 await gateway.createSession(Self.request(100_000_000), attempt: 2, timeout: Self.timeout).error?.kind
                     == .amountTooLarge
             )
@@ -181,10 +182,10 @@ import Testing
             try await server.post("/dashboard/key", "state=expired")
         }
         try await SandboxServer.run(directory: directory) { server in
-            #expect(await server.gateway.account(timeout: Self.timeout).error?.kind == .keyRefused)
-            #expect(try await server.text("/dashboard").contains("Renew the API key"))
+            expect(await server.gateway.account(timeout: Self.timeout).error?.kind == .keyRefused)
+            expect(try await server.text("/dashboard").contains("Renew the API key"))
             try await server.post("/dashboard/key", "state=valid")
-            #expect(try await server.gateway.account(timeout: Self.timeout).get().balances == [Money(2_075, "USD")])
+            expect(try await server.gateway.account(timeout: Self.timeout).get().balances == [Money(2_075, "USD")])
         }
     }
 }

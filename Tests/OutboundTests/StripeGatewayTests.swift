@@ -4,6 +4,7 @@ import Hummingbird
 import HummingbirdTesting
 import NIOCore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import GalaServer
@@ -173,7 +174,7 @@ import Testing
                 return
             }
             #expect(paid.status == .succeeded && paid.keptCard == card)
-            #expect(await gateway.forget(card, patience: patience) == .done(card))
+            expect(await gateway.forget(card, patience: patience) == .done(card))
             guard case .refused = await gateway.forget(card, patience: patience),
                 case .refused = await gateway.create(again, attempt: 5, patience: patience)
             else {

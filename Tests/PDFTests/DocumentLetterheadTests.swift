@@ -1,4 +1,5 @@
 import Foundation
+import TestAssertions
 import Testing
 
 @testable import PDF
@@ -24,8 +25,8 @@ import Testing
         let logo = DocumentLogo(png: Self.png)
         let first = try Self.print(logo)
         #expect(Self.images(in: first) == 1)
-        #expect(try Self.print(logo) == first)
-        #expect(try Self.print(DocumentLogo(png: Self.png)) == first)
+        expect(try Self.print(logo) == first)
+        expect(try Self.print(DocumentLogo(png: Self.png)) == first)
     }
 
     @Test(arguments: [0, 20, 45]) func aDamagedLogoIsLeftOut(length: Int) throws {

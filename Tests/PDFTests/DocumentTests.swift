@@ -1,4 +1,5 @@
 import NIOPosix
+import TestAssertions
 import Testing
 
 @testable import PDF
@@ -26,7 +27,7 @@ import Testing
     @Test func theSameDocumentHasTheSameBytes() throws {
         let document = Self.document([.title("Gifts"), .paragraph("أمل 学校 🎉"), .table(Self.table(rows: 40))])
         let first = try document.print()
-        #expect(try document.print().bytes == first.bytes)
+        expect(try document.print().bytes == first.bytes)
         #expect(first.missing.isEmpty, "`make packages` installs fonts")
     }
 
@@ -74,7 +75,7 @@ import Testing
     @Test func textMayStartWithAnEmoji() throws {
         let part = [Block.heading("🎉 Gala"), .paragraph("🎟️")]
         let document = Document(title: "A", language: .english, author: "Gala", madeAt: 0, parts: [part, part])
-        #expect(try document.print().pages == 2)
+        expect(try document.print().pages == 2)
     }
 
     /// A hundred columns do not fit on a sheet; still nothing may be lost beyond its edge.

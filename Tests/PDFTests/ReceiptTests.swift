@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import PDF
@@ -38,7 +39,7 @@ import Testing
         let document = Self.receipt(["A cause that no other test names"]).document(in: .english)
         let first = try document.print().bytes
         _ = try Self.receipt(donor: "Bo Example").document(in: .german, .letter).print()
-        #expect(try document.print().bytes == first)
+        expect(try document.print().bytes == first)
     }
 
     @Test func aReceiptShowsDonorAmountAndRecipient() throws {

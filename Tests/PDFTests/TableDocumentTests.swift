@@ -1,4 +1,5 @@
 import Dispatch
+import TestAssertions
 import Testing
 
 @testable import PDF
@@ -44,6 +45,6 @@ import Testing
             _ = try? short.print()
             finished.signal()
         }
-        #expect(try await DocumentRenderer.background.print(long).bytes == expected)
+        expect(try await DocumentRenderer.background.print(long).bytes == expected)
     }
 }

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -43,7 +44,7 @@ import Testing
         )
         #expect(script.stored("c") == nil)
         script.finish()
-        #expect(try #require(script.commit(of: "V")) > script.start(of: "R") ?? .max)
+        expect(try #require(script.commit(of: "V")) > script.start(of: "R") ?? .max)
     }
 
     @Test func aReaderDoesNotTakeAMissingRecordForARollbackBeforeTheExpiry() throws {
@@ -173,6 +174,6 @@ import Testing
         )
         #expect(!script.isPossible("time for W one round at P1"))
         script.finish()
-        #expect(try #require(script.commit(of: "V")) < script.commit(of: "W") ?? .zero)
+        expect(try #require(script.commit(of: "V")) < script.commit(of: "W") ?? .zero)
     }
 }

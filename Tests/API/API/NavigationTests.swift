@@ -1,4 +1,5 @@
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -50,8 +51,8 @@ import Testing
     @Test func theDoorOfAnEventWithoutTicketsSaysSo() async throws {
         try await CharityWorld.run { world async throws in
             let door = "/events/\(world.event)/door"
-            #expect(try await world.browser(world.owner).open(door).text.contains("“Roofs” has no tickets."))
-            #expect(try await world.browser(world.client.user("berta")).open(door).status == 404)
+            expect(try await world.browser(world.owner).open(door).text.contains("“Roofs” has no tickets."))
+            expect(try await world.browser(world.client.user("berta")).open(door).status == 404)
         }
     }
 
@@ -97,9 +98,9 @@ import Testing
             #expect(link?.text == "River Homes" && link?.address == "/dashboards/\(world.organization)")
             let berta = try await world.client.user("berta")
             let browser = try await world.browser(berta)
-            #expect(try await browser.open("/me").entries(of: "Main") == ["Causes", "Events"])
+            expect(try await browser.open("/me").entries(of: "Main") == ["Causes", "Events"])
             try await world.put("/members/\(berta.id)", #"{"role": "manager"}"#)
-            #expect(try await browser.open("/me").entries(of: "Main") == ["Manage", "Causes", "Events"])
+            expect(try await browser.open("/me").entries(of: "Main") == ["Manage", "Causes", "Events"])
         }
     }
 
@@ -122,7 +123,7 @@ import Testing
                 ])
             )
             try await world.put("/members/\(berta.id)", #"{"role": "member"}"#)
-            #expect(try await browser.open("/me").entries(of: "Sections").contains("Invitations"))
+            expect(try await browser.open("/me").entries(of: "Sections").contains("Invitations"))
         }
     }
 
@@ -140,7 +141,7 @@ import Testing
             #expect(start.menu("Plus").map(\.address) == ["/", "/support", "/organize"])
             let support = try await browser.open("/support")
             #expect(support.address == "/support/ask" && support.text.contains("Contacter l’assistance"))
-            #expect(try await browser.open("/helpers").text.contains("Utiliser ma position"))
+            expect(try await browser.open("/helpers").text.contains("Utiliser ma position"))
         }
     }
 }

@@ -3,6 +3,7 @@ import HTTPTypes
 import HummingbirdTesting
 import NIOCore
 import Raft
+import TestAssertions
 import Testing
 
 @testable import API
@@ -46,7 +47,7 @@ import Testing
             #expect(refused.text.contains("Veuillez remplir ce champ."))
             #expect(refused.text.contains("Doit être une adresse e-mail."))
             try await browser.signUp("ada")
-            #expect(try await browser.open("/me/settings").html.contains(#"<option value="fr" selected>"#))
+            expect(try await browser.open("/me/settings").html.contains(#"<option value="fr" selected>"#))
             let scene = try await browser.open("/organize")
             #expect(scene.html.contains(#"<html lang="en">"#) && !scene.html.contains("lang=fr"))
         }

@@ -2,6 +2,7 @@ import HTTPTypes
 import Logging
 import NIOConcurrencyHelpers
 import NIOCore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -53,7 +54,7 @@ import Testing
             #expect(first?.utf8.count == 16)
             #expect(first != second)
             for bad in ["with space", "a\"b", String(repeating: "a", count: 129), ""] {
-                #expect(try await client.send(.get, "/livez", [.requestID: bad]).headers[.requestID] != bad)
+                expect(try await client.send(.get, "/livez", [.requestID: bad]).headers[.requestID] != bad)
             }
         }
     }
@@ -75,8 +76,8 @@ import Testing
     @Test func wellFormedTraceHeadersAreEchoed() async throws {
         try await TestServer().test { client async throws in
             let trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
-            #expect(try await client.send(.get, "/livez", [.traceParent: trace]).headers[.traceParent] == trace)
-            #expect(try await client.send(.get, "/livez", [.traceParent: "00-x"]).headers[.traceParent] == nil)
+            expect(try await client.send(.get, "/livez", [.traceParent: trace]).headers[.traceParent] == trace)
+            expect(try await client.send(.get, "/livez", [.traceParent: "00-x"]).headers[.traceParent] == nil)
         }
     }
 }

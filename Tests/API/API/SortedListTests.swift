@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -40,8 +41,8 @@ import Testing
             _ = try await browser.send(browser.open("/sign-in").form(), login)
             let first = try await browser.open("/support")
             #expect(first.html.contains("Longest wait") && !first.html.contains("Later 100"))
-            #expect(try await Self.nextPage(of: first, browser).html.contains("Later 100"))
-            #expect(try await browser.open(String(newest.dropFirst("/v1".count))).html.contains("Longest wait"))
+            expect(try await Self.nextPage(of: first, browser).html.contains("Later 100"))
+            expect(try await browser.open(String(newest.dropFirst("/v1".count))).html.contains("Longest wait"))
         }
     }
 
@@ -53,7 +54,7 @@ import Testing
                     #"{"name": "\#(name)", "start": "\#(year)-01-05T10:00", "timeZone": "UTC"}"#
                 try await world.create("/v1/meetings", body)
             }
-            #expect(try await world.browser(world.owner).open("/meetings").html.contains("Soonest"))
+            expect(try await world.browser(world.owner).open("/meetings").html.contains("Soonest"))
         }
     }
 
@@ -68,7 +69,7 @@ import Testing
                     """
                 try await world.create("/v1/events", body)
             }
-            #expect(try await Browser(world.client.client).open("/o/river").html.contains("Soonest"))
+            expect(try await Browser(world.client.client).open("/o/river").html.contains("Soonest"))
         }
     }
 }

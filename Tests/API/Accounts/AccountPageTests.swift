@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -22,7 +23,7 @@ import Testing
             // A stale form changes nothing.
             let stale = try await browser.send(form, ["name": "Eva"])
             #expect(stale.status == 412)
-            #expect(try stale.form("/me/settings").fields["name"] == "Eva")
+            expect(try stale.form("/me/settings").fields["name"] == "Eva")
             change["phone"] = "seven"
             let wrong = try await browser.send(again, change)
             #expect(wrong.status == 422)
@@ -63,9 +64,9 @@ import Testing
             #expect(wrong.status == 403 && wrong.text.contains("This is not your current password."))
             let done = try await browser.send(page, ["current": "password of ada", "new": "a new password"])
             #expect(done.text.contains("Your password has been changed"))
-            #expect(try await browser.open("/me").text.contains("Hello"))
+            expect(try await browser.open("/me").text.contains("Hello"))
             browser.session = first
-            #expect(try await browser.open("/me").address.hasPrefix("/sign-in"))
+            expect(try await browser.open("/me").address.hasPrefix("/sign-in"))
         }
     }
 
@@ -84,7 +85,7 @@ import Testing
             let after = try await browser.send(page.form(String(other)))
             #expect(!after.text.contains("Another browser or app"))
             browser.session = first
-            #expect(try await browser.open("/me").address.hasPrefix("/sign-in"))
+            expect(try await browser.open("/me").address.hasPrefix("/sign-in"))
         }
     }
 
@@ -97,8 +98,8 @@ import Testing
                 #expect(gate.address == "/sign-in?next=" + URLText.encoded(page))
             }
             try await browser.signUp("ada")
-            #expect(try await browser.open("/me/gifts/5").status == 404)
-            #expect(try await browser.open("/me/gifts/by/none").text.contains("We are still checking your gift"))
+            expect(try await browser.open("/me/gifts/5").status == 404)
+            expect(try await browser.open("/me/gifts/by/none").text.contains("We are still checking your gift"))
         }
     }
 }

@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -23,10 +24,10 @@ import Testing
             let saved = try await client.send(.put, Self.path, as: ada, body: Self.body).json
             #expect(saved["lifeEvents"].array?.map { $0["title"].string } == ["Degree", "Wedding"])
             let read = try await client.send(.get, Self.path, as: ada)
-            #expect(try await client.send(.put, Self.path, as: ada, body: read.text).json == saved)
-            #expect(try await client.send(.get, "/v1/users/me/export", as: ada).json["privateProfile"] == saved)
-            #expect(try await client.send(.get, Self.path, as: bob).json["postalAddress"] == .null)
-            #expect(try await !client.send(.get, "/v1/users/\(ada.id)").text.contains("Zebra"))
+            expect(try await client.send(.put, Self.path, as: ada, body: read.text).json == saved)
+            expect(try await client.send(.get, "/v1/users/me/export", as: ada).json["privateProfile"] == saved)
+            expect(try await client.send(.get, Self.path, as: bob).json["postalAddress"] == .null)
+            expect(try await !client.send(.get, "/v1/users/\(ada.id)").text.contains("Zebra"))
             let refused = try await client.send(
                 .put,
                 Self.path,
@@ -35,9 +36,9 @@ import Testing
             )
             #expect(refused.json["errors"].array?.first?["pointer"].string == "/lifeEvents/1/date")
             _ = try await client.send(.put, Self.path, as: ada, body: "{}")
-            #expect(try await client.send(.get, Self.path, as: ada).json["lifeEvents"] == .array([]))
+            expect(try await client.send(.get, Self.path, as: ada).json["lifeEvents"] == .array([]))
             server.backend.level = .realMoney
-            #expect(try await client.send(.put, Self.path, as: ada, body: Self.body).code == "upgrade-not-finished")
+            expect(try await client.send(.put, Self.path, as: ada, body: Self.body).code == "upgrade-not-finished")
         }
     }
 
@@ -51,7 +52,7 @@ import Testing
             )
             let form = try await browser.open("/me/private-profile").form("/me/private-profile")
             for typed in [["title3": "Move"], ["city": ""]] {
-                #expect(try await browser.send(form, typed).status == 422)
+                expect(try await browser.send(form, typed).status == 422)
             }
             let page = try await browser.send(form, ["title1": "", "title3": "Move", "date3": "2020-01-31"])
             #expect(page.text.contains("are saved"))

@@ -1,6 +1,7 @@
 import Domain
 import HTTPTypes
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -32,7 +33,7 @@ import Testing
             let refused = try await browser.send(gate.form(), ["username": "nobody", "password": "a wrong one"])
             #expect(refused.status == 401)
             #expect(refused.text.contains("Username and password do not match"))
-            #expect(try refused.form().fields["username"] == "nobody")
+            expect(try refused.form().fields["username"] == "nobody")
             #expect(!refused.html.contains("a wrong one"))
         }
     }
@@ -49,7 +50,7 @@ import Testing
             #expect(refused.text.contains("Two things to change"))
             #expect(refused.text.contains("Must be an email address."))
             #expect(refused.html.contains(#"id="password-error""#))
-            #expect(try refused.form().fields["email"] == "eva@")
+            expect(try refused.form().fields["email"] == "eva@")
             #expect(!refused.html.contains("short"))
             let better = ["email": "eva@example.org", "username": "Ada", "password": "long enough"]
             let taken = try await browser.send(refused.form(), better)
@@ -65,9 +66,9 @@ import Testing
         try await server.browse { browser async throws in
             let form = try await browser.open("/sign-up").form()
             let fields = ["name": "Ada", "email": "a@example.org", "username": "ada", "password": "correct horse"]
-            #expect(try await browser.send(form, fields).address == "/")
+            expect(try await browser.send(form, fields).address == "/")
             browser.session = nil
-            #expect(try await browser.send(form, fields).address == "/")
+            expect(try await browser.send(form, fields).address == "/")
             #expect(browser.session != nil)
         }
     }
@@ -100,7 +101,7 @@ import Testing
             let again = try await browser.send(form, ["username": "ada"])
             #expect(again.status == 403)
             #expect(again.text.contains("Please check the form and send it again"))
-            #expect(try await browser.send(again.form()).text.contains("Check your email"))
+            expect(try await browser.send(again.form()).text.contains("Check your email"))
         }
     }
 
@@ -123,7 +124,7 @@ import Testing
                 server.advance(seconds: 3_600)
                 try await server.readRevocations()
                 browser.session = old
-                #expect(try await browser.open("/nowhere").text.contains("Ada"))
+                expect(try await browser.open("/nowhere").text.contains("Ada"))
                 #expect(browser.session != old)
             }
         }
@@ -151,9 +152,9 @@ import Testing
             #expect(page.text.contains("admin"))
             #expect(page.text.contains("Console"))
             server.advance(seconds: 500)
-            #expect(try await browser.open("/nowhere").text.contains("admin"))
+            expect(try await browser.open("/nowhere").text.contains("admin"))
             server.advance(seconds: 500)
-            #expect(try await browser.open("/nowhere").text.contains("admin"))
+            expect(try await browser.open("/nowhere").text.contains("admin"))
             server.advance(seconds: 700)
             #expect(!(try await browser.open("/nowhere").text.contains("admin")))
         }

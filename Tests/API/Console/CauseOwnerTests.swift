@@ -1,4 +1,5 @@
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -26,10 +27,10 @@ import Testing
             #expect(page.text.contains("Who is the money for?") && page.html.contains(#"href="/organizations/new""#))
             let home = try await browser.send(page.form(), ["name": "Boats"]).address
             let choir = try await world.create("/v1/organizations", #"{"name": "Choir"}"#, as: berta)
-            #expect(try await browser.open(home + "/edit").html.contains("href=\"\(home)/move\""))
+            expect(try await browser.open(home + "/edit").html.contains("href=\"\(home)/move\""))
             let form = try await browser.open(home + "/move").form()
-            for _ in 0..<2 { #expect(try await browser.send(form, ["organization": choir]).address == home) }
-            #expect(try await browser.open("/o/\(choir)").text.contains("Boats"))
+            for _ in 0..<2 { expect(try await browser.send(form, ["organization": choir]).address == home) }
+            expect(try await browser.open("/o/\(choir)").text.contains("Boats"))
         }
     }
 
@@ -37,10 +38,10 @@ import Testing
         try await CharityWorld.run { world in
             let berta = try await world.client.user("berta")
             let choir = try await world.create("/v1/organizations", #"{"name": "Choir"}"#, as: berta)
-            #expect(try await world.put("/members/\(berta.id)", #"{"role": "manager"}"#).status == 200)
-            #expect(try await Self.move(world.event, to: choir, as: berta, world).status == 403)
+            expect(try await world.put("/members/\(berta.id)", #"{"role": "manager"}"#).status == 200)
+            expect(try await Self.move(world.event, to: choir, as: berta, world).status == 403)
             for target in [choir, world.owner.id] {
-                #expect(try await Self.move(world.event, to: target, as: world.owner, world).status == 422)
+                expect(try await Self.move(world.event, to: target, as: world.owner, world).status == 422)
             }
         }
     }
@@ -60,7 +61,7 @@ import Testing
             default: try await world.create("/v1/donations/\(world.fund(cause: cause))/refunds", "{}")
             }
             let choir = try await world.create("/v1/organizations", #"{"name": "Choir"}"#)
-            #expect(try await Self.move(cause, to: choir, as: world.owner, world).code == "event-in-use")
+            expect(try await Self.move(cause, to: choir, as: world.owner, world).code == "event-in-use")
         }
     }
 

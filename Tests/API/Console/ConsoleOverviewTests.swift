@@ -3,6 +3,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
+import TestAssertions
 import Testing
 
 @testable import API
@@ -16,15 +17,15 @@ import Testing
         policy.listsApprovedOnly = true
         try await Site.test(policy: policy) { site async throws in
             let admin = try await site.browser("admin", "secret")
-            #expect(try await admin.open("/console").text.contains("Waiting for you Causes and events to approve 1"))
+            expect(try await admin.open("/console").text.contains("Waiting for you Causes and events to approve 1"))
             _ = try await admin.send(admin.open("/console/moderation/events/\(site.event)").form(), ["step": "approve"])
             try await site.runJobs()
-            #expect(try await admin.open("/console").text.contains("Nothing is waiting for you."))
+            expect(try await admin.open("/console").text.contains("Nothing is waiting for you."))
 
-            #expect(try await site.give().status == 201)
+            expect(try await site.give().status == 201)
             let body = #"{"from": "gifts", "amount": 100, "bankAccount": "DE89370400440532013000"}"#
-            #expect(try await site.post("/v1/events/\(site.event)/payouts", body, as: site.olga).status < 300)
-            #expect(try await admin.open("/console").text.contains("Waiting for you Payouts to approve 1 Checks"))
+            expect(try await site.post("/v1/events/\(site.event)/payouts", body, as: site.olga).status < 300)
+            expect(try await admin.open("/console").text.contains("Waiting for you Payouts to approve 1 Checks"))
         }
     }
 
@@ -39,9 +40,9 @@ import Testing
             #expect(overview.contains("Waiting for you The cellar is flooded A pipe has burst. Call a plumber."))
             #expect(overview.contains("Backup There is no backup") && !overview.contains("Feature level"))
 
-            #expect(try await !admin.open("/console/checks").text.contains("plumber"))
-            #expect(try await admin.send(checks.form()).text.contains("plumber"))
-            #expect(try await admin.open("/console").text.ranges(of: "plumber").count == 1)
+            expect(try await !admin.open("/console/checks").text.contains("plumber"))
+            expect(try await admin.send(checks.form()).text.contains("plumber"))
+            expect(try await admin.open("/console").text.ranges(of: "plumber").count == 1)
         }
     }
 
@@ -52,26 +53,26 @@ import Testing
             let page = try await admin.open("/console")
             #expect(page.status == 200 && page.text.contains("One partition cannot be reached"))
             #expect(page.text.contains("have not been checked yet") && !page.text.contains("Nothing is waiting"))
-            #expect(try await admin.open("/console/checks").text.contains("Most checks cannot run"))
+            expect(try await admin.open("/console/checks").text.contains("Most checks cannot run"))
         }
     }
 
     @Test func withoutALeaderTheFrameKeepsItsLinksAndReadsNothing() async throws {
         try await Site.test { site async throws in
             let olga = try await site.browser(site.olga)
-            #expect(try await olga.open("/forgot-password").text.contains("Manage"))
+            expect(try await olga.open("/forgot-password").text.contains("Manage"))
             site.server.cluster.state.withLockedValue { $0.leaders = [1, nil] }
-            #expect(try await olga.open("/forgot-password").text.contains("Manage"))
+            expect(try await olga.open("/forgot-password").text.contains("Manage"))
             let reads = site.server.backend.reads
             // Nothing is cached in this language.
-            #expect(try await Browser(site.client.client).open("/sign-in?lang=de").status == 200)
+            expect(try await Browser(site.client.client).open("/sign-in?lang=de").status == 200)
             #expect(site.server.backend.reads == reads)
         }
     }
 
     @Test func theScanForPayoutsEndsBehindTheOldestOpenOne() async throws {
         try await Site.test { site async throws in
-            #expect(try await site.give().status == 201)
+            expect(try await site.give().status == 201)
             let body = #"{"from": "gifts", "amount": 100, "bankAccount": "DE89370400440532013000"}"#
             var ids: [String] = []
             for isCancelled in [true, false, true] {
@@ -79,14 +80,14 @@ import Testing
                 let id = try #require(made.json["id"].string)
                 ids.append(id)
                 guard isCancelled else { continue }
-                #expect(try await site.client.send(.post, "/v1/payouts/\(id)/cancel", as: site.olga).status == 200)
+                expect(try await site.client.send(.post, "/v1/payouts/\(id)/cancel", as: site.olga).status == 200)
             }
             let (open, platform) = (OpenPayouts(), site.server.platform)
             for hours in [0, 2, 3] {
                 let now = platform.services.now.advanced(by: .seconds(hours * 3_600))
                 let found = try await open.list(.requested, of: platform.payouts, at: now)
                 #expect(found.items.map(\.id.description) == [ids[1]])
-                #expect(await open.closedThrough?.description == (hours == 0 ? nil : ids[0]))
+                expect(await open.closedThrough?.description == (hours == 0 ? nil : ids[0]))
             }
         }
     }
@@ -111,7 +112,7 @@ import Testing
                 return []
             }
         )
-        #expect(await cache.current(timeout: .zero) == nil)
+        expect(await cache.current(timeout: .zero) == nil)
         gate.continuation.finish()
         for (seconds, expected) in [(0, 1), (299, 1), (1, 2)] {
             now.withLockedValue { $0 = $0.advanced(by: .seconds(seconds)) }

@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -19,7 +20,7 @@ import Testing
             #expect(wrong.status == 422 && wrong.text.contains("from 1 to 86400"))
             let saved = try await browser.send(form, ["value": " 90 ", "comment": "<b>Rush</b>"])
             #expect(saved.text.contains("Saved.") && settings[.ticketHoldSeconds] == 90)
-            #expect(try await browser.send(form, ["value": "90"]).status == 200 && settings.version == 1)
+            expect(try await browser.send(form, ["value": "90"]).status == 200 && settings.version == 1)
             let stale = try await browser.send(form, ["value": "30"])
             #expect(stale.status == 412 && stale.text.contains("changed this to 90"))
             _ = try await browser.send(stale.form(), ["step": "remove"])
@@ -28,9 +29,9 @@ import Testing
             #expect(history.html.contains("&lt;b&gt;Rush") && history.html.contains("/console/settings/history/1"))
             let question = try await browser.open("/console/settings/history/1")
             #expect(question.text.contains("from not stored to 90") && settings.version == 2)
-            for _ in 0..<2 { #expect(try await browser.send(question.form()).text.contains("The values are restored")) }
+            for _ in 0..<2 { expect(try await browser.send(question.form()).text.contains("The values are restored")) }
             #expect(settings[.ticketHoldSeconds] == 90 && settings.version == 3)
-            #expect(try await browser.open("/console/settings/history/4").status == 404)
+            expect(try await browser.open("/console/settings/history/4").status == 404)
         }
     }
 
@@ -49,7 +50,7 @@ import Testing
         try await TestServer().browse { browser async throws in
             try await browser.signUp("ada")
             for path in ["", "/log.level", "/history", "/history/0"] {
-                #expect(try await browser.open("/console/settings" + path).status == 403)
+                expect(try await browser.open("/console/settings" + path).status == 403)
             }
         }
     }

@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -16,15 +17,15 @@ import Testing
             let berta = try await world.client.user("berta")
             let cause = try await world.personalCause("Boats", of: berta)
             try await world.fund(cause: cause)
-            #expect(try await world.ownSite(expecting: 409).text.contains("is open"))
-            #expect(try await world.post("/v1/events/\(cause)/close", "{}", as: berta).status == 200)
-            #expect(try await world.ownSite(expecting: 409).text.contains("holds money"))
-            #expect(try await world.siteKind == "platform")
+            expect(try await world.ownSite(expecting: 409).text.contains("is open"))
+            expect(try await world.post("/v1/events/\(cause)/close", "{}", as: berta).status == 200)
+            expect(try await world.ownSite(expecting: 409).text.contains("holds money"))
+            expect(try await world.siteKind == "platform")
 
             let payout = try #require(try await world.askForPayout(1_000, of: cause, as: berta).json["id"].string)
             try await world.ownSite()
-            #expect(try await world.siteKind == "charity")
-            #expect(try await world.client.send(.post, "/v1/payouts/\(payout)/approve", body: "{}").status == 200)
+            expect(try await world.siteKind == "charity")
+            expect(try await world.client.send(.post, "/v1/payouts/\(payout)/approve", body: "{}").status == 200)
         }
     }
 
@@ -33,9 +34,9 @@ import Testing
             let cause = try await world.personalCause("Boats", of: world.owner)
             let shares = #""allocations": [{"eventId": "\#(cause)", "amount": 1000}]"#
             let gift = #"{\#(shares), "currency": "USD", "source": \#(CheckoutScene.checkout)}"#
-            #expect(try await world.post("/v1/donations", gift).status == 202)
-            #expect(try await world.post("/v1/events/\(cause)/close", "{}").status == 200)
-            #expect(try await world.ownSite(expecting: 409).text.contains("payment in progress"))
+            expect(try await world.post("/v1/donations", gift).status == 202)
+            expect(try await world.post("/v1/events/\(cause)/close", "{}").status == 200)
+            expect(try await world.ownSite(expecting: 409).text.contains("payment in progress"))
         }
     }
 
@@ -45,19 +46,19 @@ import Testing
             let berta = try await world.client.user("berta")
             let event = "/v1/events/\(try await world.personalCause("Boats", of: berta))"
             let hidden = withItsOrganization ? "/v1/organizations/\(berta.id)" : event
-            #expect(try await world.client.send(.post, hidden + "/hide").status < 300)
+            expect(try await world.client.send(.post, hidden + "/hide").status < 300)
             try await world.runJobs()
             try await world.ownSite()
             if withItsOrganization {
-                #expect(try await world.client.send(.post, hidden + "/show").status < 300)
+                expect(try await world.client.send(.post, hidden + "/show").status < 300)
                 try await world.runJobs()
             }
-            #expect(try await world.client.send(.post, event + "/show").code == "other-organizers")
-            #expect(try await world.get(event).status == 404)
+            expect(try await world.client.send(.post, event + "/show").code == "other-organizers")
+            expect(try await world.get(event).status == 404)
 
-            #expect(try await world.post(event + "/close", "{}", as: berta).status == 200)
-            #expect(try await world.client.send(.post, event + "/show").status == 200)
-            #expect(try await world.get(event).status == 200)
+            expect(try await world.post(event + "/close", "{}", as: berta).status == 200)
+            expect(try await world.client.send(.post, event + "/show").status == 200)
+            expect(try await world.get(event).status == 200)
         }
     }
 
@@ -109,9 +110,9 @@ import Testing
                 return isPromised
             }
             if let setting { try await world.client.configure(setting, "\"\(world.organization)\"") }
-            #expect(try await isPromised(world.event) == (setting == nil))
+            expect(try await isPromised(world.event) == (setting == nil))
             guard setting == "site.operator" else { return }
-            #expect(try await isPromised(world.personalCause("Boats", of: world.client.user("berta"))))
+            expect(try await isPromised(world.personalCause("Boats", of: world.client.user("berta"))))
         }
     }
 
@@ -119,11 +120,11 @@ import Testing
         try await CharityWorld.run { world in
             try await world.ownSite()
             let (berta, body) = (try await world.client.user("berta"), #"{"name": "Boats", "currency": "USD"}"#)
-            #expect(try await world.post("/v1/events", body, as: berta).status == 403)
-            #expect(try await world.browser(berta).open("/organize/new").status == 403)
-            #expect(try await world.post("/v1/events", body).json["organizationId"].string == world.organization)
+            expect(try await world.post("/v1/events", body, as: berta).status == 403)
+            expect(try await world.browser(berta).open("/organize/new").status == 403)
+            expect(try await world.post("/v1/events", body).json["organizationId"].string == world.organization)
             let personal = #"{"name": "Mine", "currency": "USD", "organizationId": "\#(world.owner.id)"}"#
-            #expect(try await world.post("/v1/events", personal).status == 403)
+            expect(try await world.post("/v1/events", personal).status == 403)
         }
     }
 
@@ -134,10 +135,10 @@ import Testing
                 try await world.ownSite(isOwn)
                 let money = try await browser.open("/organize/\(world.event)/money").html
                 #expect(money.contains(#"name="bankAccount""#) != isOwn && money.contains("Deposits and fees") == isOwn)
-                #expect(try await browser.open("/me/wallet").html.contains(#"name="amount""#) != isOwn)
+                expect(try await browser.open("/me/wallet").html.contains(#"name="amount""#) != isOwn)
                 #expect(world.server.platform.payments.deductsFees == isOwn)
             }
-            #expect(try await browser.open("/me/wallet?add").html.contains(#"name="amount""#))
+            expect(try await browser.open("/me/wallet?add").html.contains(#"name="amount""#))
         }
     }
 
@@ -146,15 +147,15 @@ import Testing
             try await world.ownSite()
             let early = try await world.fund(cause: world.event)
             try await world.ownSite(false)
-            #expect(try await world.askForPayout(1, of: world.event).code == "insufficient-funds")
+            expect(try await world.askForPayout(1, of: world.event).code == "insufficient-funds")
 
             // The platform pays this refund, so it comes out of later income.
             try await world.create("/v1/donations/\(early)/refunds", "{}")
             for _ in 0..<2 { try await world.fund(cause: world.event) }
             let outlook = try await world.server.platform.payouts.outlook(of: #require(EventID(world.event)))
             #expect(outlook.payableGifts == 1_000 && outlook.banked == 1_000)
-            #expect(try await world.askForPayout(1_001, of: world.event).code == "insufficient-funds")
-            #expect(try await world.askForPayout(1_000, of: world.event).status == 201)
+            expect(try await world.askForPayout(1_001, of: world.event).code == "insufficient-funds")
+            expect(try await world.askForPayout(1_000, of: world.event).status == 201)
         }
     }
 
@@ -163,20 +164,20 @@ import Testing
             try await world.ownSite()
             try await world.fund(cause: world.event)
             let payout = try #require(try await world.askForPayout(400, of: world.event).json["id"].string)
-            #expect(try await world.ownSite(false, expecting: 409).code == "payouts-open")
-            #expect(try await world.client.send(.post, "/v1/config/rollback", body: #"{"version": 0}"#).status == 200)
-            #expect(try await world.siteKind == "charity")
-            #expect(try await world.post("/v1/payouts/\(payout)/cancel", "{}").status == 200)
+            expect(try await world.ownSite(false, expecting: 409).code == "payouts-open")
+            expect(try await world.client.send(.post, "/v1/config/rollback", body: #"{"version": 0}"#).status == 200)
+            expect(try await world.siteKind == "charity")
+            expect(try await world.post("/v1/payouts/\(payout)/cancel", "{}").status == 200)
             try await world.ownSite(false)
-            #expect(try await world.askForPayout(1, of: world.event).code == "insufficient-funds")
+            expect(try await world.askForPayout(1, of: world.event).code == "insufficient-funds")
         }
     }
 
     @Test func aPlatformShowsItsOperatorsContactAndLegalPages() async throws {
         try await CharityWorld.run { world in
             let (visitor, admin) = (Browser(world.client.client), Browser(world.client.client))
-            #expect(try await visitor.open("/contact").status == 404)
-            #expect(try await world.setupCheck("site-owner") == "warning")
+            expect(try await visitor.open("/contact").status == 404)
+            expect(try await world.setupCheck("site-owner") == "warning")
             try await world.put(
                 "/profile",
                 """
@@ -186,8 +187,8 @@ import Testing
             )
             _ = try await admin.send(admin.open("/sign-in").form(), ["username": "admin", "password": "secret"])
             let form = try await admin.open("/console/site").form()
-            #expect(try await admin.send(form, ["kind": "charity", "organization": "/o/nobody"]).status == 422)
-            #expect(try await admin.send(form, ["kind": "platform", "organization": "/o/river-homes"]).status == 200)
+            expect(try await admin.send(form, ["kind": "charity", "organization": "/o/nobody"]).status == 422)
+            expect(try await admin.send(form, ["kind": "platform", "organization": "/o/river-homes"]).status == 200)
 
             let start = try await visitor.open("/").html
             let pages = [
@@ -196,10 +197,10 @@ import Testing
             ]
             for (path, text) in pages {
                 #expect(start.contains("href=\"\(path)\""))
-                #expect(try await visitor.open(path).text.contains(text))
+                expect(try await visitor.open(path).text.contains(text))
             }
-            #expect(try await world.siteKind == "platform")
-            #expect(try await world.setupCheck("site-owner") == "ok")
+            expect(try await world.siteKind == "platform")
+            expect(try await world.setupCheck("site-owner") == "ok")
         }
     }
 
@@ -209,11 +210,11 @@ import Testing
         try await CharityWorld.run(sandbox: sandbox) { world in
             let other = try await world.personalCause("Boats", of: world.client.user("berta"))
             try await world.fund(cause: world.event)
-            #expect(try await world.setupCheck("pooling") == "ok")
+            expect(try await world.setupCheck("pooling") == "ok")
             try await world.fund(cause: other)
-            #expect(try await world.setupCheck("pooling") == "warning")
+            expect(try await world.setupCheck("pooling") == "warning")
             try await world.client.configure("site.poolingApproved", "true")
-            #expect(try await world.setupCheck("pooling") == "ok")
+            expect(try await world.setupCheck("pooling") == "ok")
         }
     }
 
@@ -222,7 +223,7 @@ import Testing
         var owners = SiteOwners()
         owners.charity = OrganizationID(5)
         _ = try await database.transact { $0.put(owners, at: SiteOwners.key) }
-        #expect(try await Verification(database).run().breaches.map(\.rule) == ["site", "site"])
+        expect(try await Verification(database).run().breaches.map(\.rule) == ["site", "site"])
     }
 
     @Test func aColourIsDarkenedOnlyAsFarAsContrastNeeds() throws {

@@ -1,6 +1,7 @@
 import Domain
 import DomainHarness
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -51,26 +52,26 @@ extension Browser.Window {
         try await DispatchAPI.run(sandbox: SandboxWorld()) { api in
             _ = try await api.service()
             let (rita, alan) = (try await api.browser("rita"), try await api.browser("alan"))
-            #expect(try await rita.open("/helpers?place=Mill+Lane").status == 422)
+            expect(try await rita.open("/helpers?place=Mill+Lane").status == 422)
             try await rita.open("/helpers?place=0,0").shows("No service is offered")
             let found = try await rita.open("/helpers?place=47N+8E&minutes=30")
             found.shows("Helping Hands", "$25.00", "1 min away")
             let form = try await rita.follow("Cheer", on: found).form()
             try await rita.send(form, ["promoCode": "NONE"]).shows("This code is unknown")
             let waiting = try await rita.send(form, ["note": "<b>Twelve</b> tables"])
-            #expect(try await rita.send(form, ["note": "<b>Twelve</b> tables"]).address == waiting.address)
+            expect(try await rita.send(form, ["note": "<b>Twelve</b> tables"]).address == waiting.address)
             waiting.shows("A helper is being asked now")
 
             let page = try await alan.take("accept", on: "/associate").address
-            #expect(try await rita.open(waiting.address + "/feed?seen=searching").html.contains("event: go"))
+            expect(try await rita.open(waiting.address + "/feed?seen=searching").html.contains("event: go"))
             let tracked = try await rita.open(waiting.address)
             tracked.shows("is on the way", "100 m north of the location", "<b>Twelve</b> tables")
             let code = String(try #require(tracked.html.firstMatch(of: #/secret-code[^>]*>(\d{4})</#)?.1))
             #expect(tracked.address == page && !tracked.text.contains("Commission"))
             for other in [alan, try await api.browser("mia")] {
-                #expect(try await !other.open(page).html.contains("secret-code"))
+                expect(try await !other.open(page).html.contains("secret-code"))
             }
-            #expect(try await !api.browser("mia").open(page).html.contains("class=\"map\""))
+            expect(try await !api.browser("mia").open(page).html.contains("class=\"map\""))
 
             try api.move(api.alan, to: 900)
             try await alan.take("arrive", on: page).shows("We do not see you within 200 m")
@@ -86,20 +87,20 @@ extension Browser.Window {
             closed.shows("$17.50 was paid in cash", "You earn $15.25")
             let invoice = try await rita.follow("-000001", on: rita.open(page))
             invoice.shows("Helping Hands", "Tip $2.50")
-            #expect(try await rita.follow("PDF", on: invoice).headers[.contentType] == "application/pdf")
+            expect(try await rita.follow("PDF", on: invoice).headers[.contentType] == "application/pdf")
             try await rita.follow("Printable page", on: invoice).shows("-000001")
             try await rita.take("rate", on: page, ["rating": "5", "comment": "Lovely"]).shows("You Lovely 5 of 5")
             try await rita.open("/me/orders?list=completed").shows("Cheer", "$17.50")
             try await alan.take("repay", on: "/associate/money").shows("You owe $2.25", "balance is too low")
             try await api.pass()
-            #expect(try await rita.open("/me/inbox").html.contains("href=\"\(page)\""))
+            expect(try await rita.open("/me/inbox").html.contains("href=\"\(page)\""))
 
             _ = try await api.client.user("sam")
             let stranger = try await api.browser("sam")
             for path in [
                 page, page + "/feed", page + "/history", invoice.address, waiting.address, api.scene + "/services",
             ] {
-                #expect(try await stranger.open(path).status == 404, "\(path)")
+                expect(try await stranger.open(path).status == 404, "\(path)")
             }
             try await stranger.open("/associate").shows("No organization has added you")
         }
@@ -114,7 +115,7 @@ extension Browser.Window {
             try await api.pass(seconds: 150)
             let warned = try await rita.send(free.form())
             warned.shows("no longer free", "a fee of $5.00")
-            #expect(try await api.get(order, as: api.rita).json["status"].string == "accepted")
+            expect(try await api.get(order, as: api.rita).json["status"].string == "accepted")
             try await rita.send(warned.form()).shows("Cancelled with a fee", "To pay $5.00")
         }
     }
@@ -134,12 +135,12 @@ extension Browser.Window {
             try await api.pass(seconds: 601)
             let unserved = try await rita.open(waiting.address)
             unserved.shows("No helper is available", "We asked one helper")
-            #expect(try await rita.follow("Ask again", on: unserved).form().fields["address"] == "9 Mill Lane")
+            expect(try await rita.follow("Ask again", on: unserved).form().fields["address"] == "9 Mill Lane")
             try await alan.open("/associate").shows("until you share your position")
             try await alan.take("position", on: "/associate", ["place": "47.001 8"]).shows("Waiting for an offer")
             try await alan.take("offline", on: "/associate").shows("You are offline")
             try await alan.take("leave", on: "/associate").shows("You have left", "Helping Hands")
-            #expect(try await !alan.take("allow", on: "/associate").text.contains("Helping Hands"))
+            expect(try await !alan.take("allow", on: "/associate").text.contains("Helping Hands"))
         }
     }
 
@@ -175,7 +176,7 @@ extension Browser.Window {
             try await mia.open(api.scene + "/invoices?year=9999").shows("There are no invoices")
             try await mia.open(api.scene + "/requests").shows("Helper found")
             let second = try await api.billPage()
-            #expect(try await mia.take("waive", on: second).status == 422)
+            expect(try await mia.take("waive", on: second).status == 422)
             try await mia.take("waive", on: second, ["reason": "Charity"]).shows("The bill was waived", "Charity")
         }
     }
@@ -183,7 +184,7 @@ extension Browser.Window {
     @Test func aManagerStopsLowersAndReassigns() async throws {
         try await DispatchAPI.run { api in
             let (service, mia) = (try await api.service(), try await api.browser("mia"))
-            #expect(try await mia.open(api.scene).address == api.scene + "/services")
+            expect(try await mia.open(api.scene).address == api.scene + "/services")
             let order = try await api.order(service).order
             let page = String(order.dropFirst(3))
             try await api.start(order)
@@ -199,7 +200,7 @@ extension Browser.Window {
             try await api.engage(bea)
             try await mia.open(second).shows("Name of bea")
             try await mia.take("reassign", on: second, ["associateId": bea.id]).shows("is not coming")
-            #expect(try await api.me(bea)["offer"] != .null)
+            expect(try await api.me(bea)["offer"] != .null)
         }
     }
 
@@ -227,7 +228,7 @@ extension Browser.Window {
             )
             try await admin.take("hide", on: "/console/dispatch/services").shows("Helping Hands", "Hidden")
             try await api.browser("mia").open(api.scene).shows("Hidden by an admin")
-            #expect(try await !admin.take("show", on: "/console/dispatch/services").text.contains("Hidden"))
+            expect(try await !admin.take("show", on: "/console/dispatch/services").text.contains("Hidden"))
             let debt = try await admin.open("/console/debts/associates/\(api.alan.id)/USD")
             try await admin.send(debt.form(), ["reason": "Hardship", "kind": "write-off"]).shows("Written off", "$2.25")
         }
@@ -256,7 +257,7 @@ extension Browser.Window {
             #expect(["taxBasisPoints", "radius1", "minuteFee"].map { editor.fields[$0] } == ["8.1", "2.5", "0.40"])
             let lake = ["zone2": "Lake", "centre2": "46 8", "radius2": "1"]
             for _ in 0..<2 { try await mia.send(editor, lake).shows("€24 an hour, two zones") }
-            #expect(try await mia.send(editor, ["name": "Lift"]).status == 412)
+            expect(try await mia.send(editor, ["name": "Lift"]).status == 412)
 
             let adding = try await mia.open(api.scene + "/helpers/new").form()
             try await mia.send(adding, ["person": "rita@example.org"]).shows("No account has confirmed")
@@ -264,7 +265,7 @@ extension Browser.Window {
                 "lift, drive; Lake"
             )
             for path in ["/helpers", "/helpers/\(api.rita.id)"] {
-                #expect(try await !mia.open(api.scene + path).text.contains("rita"))
+                expect(try await !mia.open(api.scene + path).text.contains("rita"))
             }
             let removed = try await mia.take("remove", on: "\(api.scene)/helpers/\(api.rita.id)")
             #expect(!removed.text.contains("Lake") && removed.text.contains("Online"))
@@ -274,7 +275,7 @@ extension Browser.Window {
     @Test func anAdminCreatesPromoCodesAndAttachesPosts() async throws {
         try await DispatchAPI.run { api in
             let (admin, rita) = (try await api.browser("admin", password: "secret"), try await api.browser("rita"))
-            #expect(try await rita.open("/console/dispatch").status == 403)
+            expect(try await rita.open("/console/dispatch").status == 403)
             let form = try await admin.open("/console/dispatch").form()
             var typed = ["code": "hello", "discount": "10 %", "budget": "100"]
             try await admin.send(form, typed).shows("Each request reserves")

@@ -1,6 +1,7 @@
 import Foundation
 import Glibc
 import NIOCore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -44,6 +45,6 @@ struct LineWriterTests {
         let taken = try read()
         #expect(taken.count == 1 && taken[0].count < 100_000)
         write("next")
-        #expect(try read().last == "next")
+        expect(try read().last == "next")
     }
 }

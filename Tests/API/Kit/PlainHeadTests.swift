@@ -1,6 +1,7 @@
 import NIOCore
 import NIOEmbedded
 import NIOHTTP1
+import TestAssertions
 import Testing
 
 @testable import API
@@ -28,9 +29,9 @@ import Testing
     @Test func knownCallersAreRecognized() throws {
         let known = try head(Self.put, knowing: "Bearer x\r\n")
         #expect(known.isCallerKnown && known.isSimple)
-        #expect(try known.authorization == head(Self.put).authorization)
+        expect(try known.authorization == head(Self.put).authorization)
         for other in ["Bearer \r\n", "Bearer xy\r\n", "Bearer y\r\n"] {
-            #expect(try !head(Self.put, knowing: other).isCallerKnown)
+            expect(try !head(Self.put, knowing: other).isCallerKnown)
         }
     }
 
@@ -76,9 +77,9 @@ import Testing
     ])
     func headersThatAffectTheResponseAreNotSimple(line: String) throws {
         let text = Self.put.replacing("\r\n\r\n", with: "\r\n\(line)\r\n\r\n")
-        #expect(try !head(text).isSimple)
-        #expect(try !head(text, knowing: "Bearer x\r\n").isSimple)
-        #expect(try !head(text, knowing: "Bearer y\r\n").isSimple)
+        expect(try !head(text).isSimple)
+        expect(try !head(text, knowing: "Bearer x\r\n").isSimple)
+        expect(try !head(text, knowing: "Bearer y\r\n").isSimple)
     }
 
     // MARK: Random bytes

@@ -3,6 +3,7 @@ import HummingbirdTesting
 import KVService
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -29,22 +30,22 @@ import Testing
                 let read = try await scene.send("GET /kv/a//%FF", as: reader, headers)
                 #expect(read.text == "1" && read.headers[.eTag] == written.headers[.eTag])
             }
-            #expect(try await scene.send("PUT /kv/a//%FF 2", as: key, [.ifNoneMatch: "*"]).status == 412)
-            #expect(try await scene.send("PUT /kv/a/1?lease=1 2", as: key).code == "lease-not-found")
+            expect(try await scene.send("PUT /kv/a//%FF 2", as: key, [.ifNoneMatch: "*"]).status == 412)
+            expect(try await scene.send("PUT /kv/a/1?lease=1 2", as: key).code == "lease-not-found")
             let refused = [
                 ("PUT /kv/b 2", key), ("GET /kv/b", key), ("PUT /kv/a/1 2", reader), ("GET /kv/a//%FF", writer),
                 ("PUT /kv/a/1 2", other), ("GET /kv/a//%FF", other),
             ]
-            for (line, key) in refused { #expect(try await scene.send(line, as: key).status == 403, "\(line)") }
-            #expect(
+            for (line, key) in refused { expect(try await scene.send(line, as: key).status == 403, "\(line)") }
+            expect(
                 try await scene.client.send(.get, "/v1/kv/a", [.authorization: "Bearer \(key.secret)"]).status == 403
             )
             backend.pressure = NodePressure(isDiskTight: true)
-            #expect(try await scene.send("PUT /kv/a/1 2", as: key).code == "disk-full")
+            expect(try await scene.send("PUT /kv/a/1 2", as: key).code == "disk-full")
             backend.pressure = NodePressure()
             try await scene.revoke(key)
             for line in ["PUT /kv/a/1 2", "GET /kv/a//%FF"] {
-                #expect(try await scene.send(line, as: key).status == 401)
+                expect(try await scene.send(line, as: key).status == 401)
             }
             #expect(backend.directCommits == direct + 1)
         }

@@ -4,6 +4,7 @@ import Logging
 import NIOCore
 import NIOPosix
 import NIOSSL
+import TestAssertions
 import Testing
 
 @testable import API
@@ -17,9 +18,9 @@ import Testing
             let (first, second) = (try files.issue(1), try files.issue(2))
             try files.put(first)
             try await withServer(files.tls) { port in
-                #expect(try await shown(port) == first.node)
+                expect(try await shown(port) == first.node)
                 try files.put(second)
-                #expect(try await shown(port) == second.node)
+                expect(try await shown(port) == second.node)
             }
         }
     }

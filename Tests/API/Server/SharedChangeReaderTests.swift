@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import NIOConcurrencyHelpers
+import TestAssertions
 import Testing
 
 @testable import APIGiving
@@ -88,6 +89,6 @@ import Testing
         leaving.cancel()
         await #expect(throws: CancellationError.self) { try await leaving.value }
         open.finish()
-        #expect(try await result.value == 7)
+        expect(try await result.value == 7)
     }
 }

@@ -1,6 +1,7 @@
 import Domain
 import HTTPTypes
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -37,7 +38,7 @@ import Testing
                 )
             }
             let next = try await staff.open("/events/\(scene.event)/door?gate=North%20gate")
-            #expect(try next.form().fields["gate"] == "North gate")
+            expect(try next.form().fields["gate"] == "North gate")
             let again = try await staff.send(next.form(), typed)
             #expect(again.text.contains("Already in Scanned at") && again.text.contains("“North gate”"))
             let other = try await staff.send(staff.open("/events/\(scene.event)/door").form(), ["code": "rubbish"])
@@ -79,7 +80,7 @@ import Testing
             let flagged = try await staff.open("/events/\(scene.event)/door/flagged")
             #expect(flagged.text.contains("Did the guest step out for a moment?"), "\(flagged.text)")
             scans.fields["token"] = "forged"
-            #expect(try await staff.send(scans.sent(to: address)).status == 403)
+            expect(try await staff.send(scans.sent(to: address)).status == 403)
         }
     }
 

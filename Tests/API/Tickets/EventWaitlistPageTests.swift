@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -8,8 +9,8 @@ import Testing
             let (uri, path) = ("/v1/events/\(world.event)", "/organize/\(world.event)")
             let type = try await world.create(uri + "/ticket-types", #"{"name": "Box", "price": 100, "quantity": 2}"#)
             let browser = try await world.browser(world.owner)
-            #expect(try await browser.open(path).html.contains(path + "/waitlist"))
-            #expect(try await browser.open(path + "/waitlist").text.contains("Nobody is waiting."))
+            expect(try await browser.open(path).html.contains(path + "/waitlist"))
+            expect(try await browser.open(path + "/waitlist").text.contains("Nobody is waiting."))
             let item = #"{"ticketTypeId": "\#(type)", "quantity": 2}"#
             try await world.create("/v1/reservations", #"{"eventId": "\#(world.event)", "items": [\#(item)]}"#)
             try await world.create(uri + "/waitlist", item, as: world.client.user("berta"))

@@ -3,6 +3,7 @@ import Domain
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -50,7 +51,7 @@ import Testing
             let uri = "/v1/events/\(event)"
             let version = try #require(try await world.get(uri).headers[.eTag])
             let body = #"{"location": "\#(place)"}"#
-            #expect(
+            expect(
                 try await world.client.send(.patch, uri, as: world.owner, ifMatch: version, body: body).status == 200
             )
         }
@@ -62,16 +63,16 @@ import Testing
             try await Backfills(platform.services.database, capabilities: Capabilities.all).complete()
             let (ticket, _) = (try await evening.ticket(), try await evening.ticket())
             let body = #"{"username": "\#(world.owner.username)"}"#
-            #expect(try await world.post("/v1/tickets/\(ticket.id)/transfer", body, as: evening.ada).status == 200)
+            expect(try await world.post("/v1/tickets/\(ticket.id)/transfer", body, as: evening.ada).status == 200)
             try await world.runJobs()
             func words() throws -> Int {
                 try world.server.backend.contents.count { try KeyReader($0.key).table == .extended(31) }
             }
-            #expect(try await evening.names(matching: "ada").count == 2 && words() > 0)
-            #expect(try await world.client.send(.delete, "/v1/users/\(evening.ada.id)").status == 204)
+            expect(try await evening.names(matching: "ada").count == 2 && words() > 0)
+            expect(try await world.client.send(.delete, "/v1/users/\(evening.ada.id)").status == 204)
             try await world.runJobs(after: .seconds(60))
-            #expect(try words() == 0)
-            #expect(try await Verification(platform.services.database).run().breaches.isEmpty)
+            expect(try words() == 0)
+            expect(try await Verification(platform.services.database).run().breaches.isEmpty)
         }
     }
 
@@ -107,7 +108,7 @@ import Testing
             #expect(entry.contains("DTSTART:20310920T160000Z") && entry.contains(#"SUMMARY:Soup\, bread"#))
 
             let pdf = try #require(mail.attachedFiles.first { $0.isPDF })
-            #expect(try await Self.output(of: "pdftotext - -", for: pdf).contains(ticket.shortCode))
+            expect(try await Self.output(of: "pdftotext - -", for: pdf).contains(ticket.shortCode))
             let image = try await Self.output(
                 of: "pdftoppm -r 80 -gray -jpeg -jpegopt quality=50 - | base64 -w0",
                 for: pdf
@@ -115,9 +116,9 @@ import Testing
             let frames = "/v1/events/\(evening.event)/door/frames"
             let found = try await evening.send(.post, frames, #"{"image": "\#(image)"}"#)
             let code = try #require(found.json["codes"].array?.first?.string, "\(found.text)")
-            #expect(try await evening.scan(code, nonce: "1")["result"] == .string("valid"))
+            expect(try await evening.scan(code, nonce: "1")["result"] == .string("valid"))
             for rubbish in ["no picture", String(image.prefix(40))] {
-                #expect(try await evening.send(.post, frames, #"{"image": "\#(rubbish)"}"#).status == 422)
+                expect(try await evening.send(.post, frames, #"{"image": "\#(rubbish)"}"#).status == 422)
             }
         }
     }
@@ -147,14 +148,14 @@ import Testing
                     """
                 return try await evening.send(.put, reservation + "/attendees", body, as: evening.ada)
             }
-            #expect(try await pay("early").code == "attendees-missing")
+            expect(try await pay("early").code == "attendees-missing")
             let wrong = try await answer("Beef")
             #expect(wrong.status == 422 && wrong.text.contains("/attendees/0/answers/0/answer"))
-            #expect(try await answer("vegan").status == 204)
-            #expect(try await pay("late").json["tickets"].array?.first?["attendee"]["name"] == .string("Zoë O’Neil"))
+            expect(try await answer("vegan").status == 204)
+            expect(try await pay("late").json["tickets"].array?.first?["attendee"]["name"] == .string("Zoë O’Neil"))
 
-            #expect(try await evening.names(matching: "") == ["Zoë O’Neil", "Bo"])
-            #expect(try await evening.names(matching: "o%27neil%20ZOE") == ["Zoë O’Neil"])
+            expect(try await evening.names(matching: "") == ["Zoë O’Neil", "Bo"])
+            expect(try await evening.names(matching: "o%27neil%20ZOE") == ["Zoë O’Neil"])
             let rows = try await evening.world.get(uri + "/guests/export").text.split(separator: "\r\n")
             try #require(rows.count == 3)
             #expect(rows[0].hasSuffix(",Meal,Note,First name,Last name,Company,Unpaid,Staff note"))
@@ -167,7 +168,7 @@ import Testing
             let (uri, ticket) = ("/v1/events/\(evening.event)", try await evening.ticket().0)
             _ = try await evening.send(.put, uri + "/ticket-questions", #"{"questions": [{"label": "Meal"}]}"#)
             let answers = #"{"answers": [{"questionId": 1, "answer": "Fish"}]}"#
-            #expect(try await evening.send(.put, "/v1/tickets/\(ticket)/attendee", answers).status < 300)
+            expect(try await evening.send(.put, "/v1/tickets/\(ticket)/attendee", answers).status < 300)
             for (questions, title) in [("", "Meal (removed)"), (#"{"label": "meal"}"#, "meal")] {
                 _ = try await evening.send(.put, uri + "/ticket-questions", #"{"questions": [\#(questions)]}"#)
                 let rows = try await evening.world.get(uri + "/guests/export").text.split(separator: "\r\n")
@@ -180,21 +181,21 @@ import Testing
         try await Self.run { evening in
             let (id, code) = try await evening.ticket()
             let wrong = String(code.dropLast()) + (code.hasSuffix("7") ? "8" : "7")
-            #expect(try await evening.scan(wrong, nonce: "1")["result"] == .string("unknown"))
-            #expect(try await evening.scan(code, nonce: "2", as: evening.ada)["result"] == .string("unknown"))
+            expect(try await evening.scan(wrong, nonce: "1")["result"] == .string("unknown"))
+            expect(try await evening.scan(code, nonce: "2", as: evening.ada)["result"] == .string("unknown"))
             let first = try await evening.scan(" " + code.lowercased().replacing("-", with: " "), nonce: "3")
             #expect(first["result"] == .string("valid"))
-            #expect(try await evening.scan(code, nonce: "4")["result"] == .string("already-redeemed"))
+            expect(try await evening.scan(code, nonce: "4")["result"] == .string("already-redeemed"))
 
             let checkIn = "/v1/tickets/\(id)/check-in"
             let undo = checkIn + "?usedAt=\(try #require(first["at"].string))"
-            #expect(try await evening.world.client.send(.delete, undo, as: evening.world.owner).status == 204)
+            expect(try await evening.world.client.send(.delete, undo, as: evening.world.owner).status == 204)
             try await evening.world.runJobs(after: .seconds(5))
             let byName = try await evening.send(.put, checkIn, #"{"gate": "South", "nonce": "5"}"#)
             #expect(byName.json["result"] == .string("valid"))
             // A late retry leaves the newer admission alone.
-            #expect(try await evening.world.client.send(.delete, undo, as: evening.world.owner).status == 204)
-            #expect(try await evening.scan(code, nonce: "6")["gate"] == .string("South"))
+            expect(try await evening.world.client.send(.delete, undo, as: evening.world.owner).status == 204)
+            expect(try await evening.scan(code, nonce: "6")["gate"] == .string("South"))
         }
     }
 
@@ -202,7 +203,7 @@ import Testing
         try await Self.run { evening in
             let (id, code) = try await evening.ticket()
             let transfer = "/v1/tickets/\(id)/transfer"
-            #expect(
+            expect(
                 try await evening.world.post(transfer, #"{"email": "a,b@example.org"}"#, as: evening.ada).status == 422
             )
             let body = #"{"email": " Cleo@Example.org ", "name": "Cleo"}"#
@@ -210,9 +211,9 @@ import Testing
             #expect(passed.status == 200 && !passed.text.contains("Code"), "\(passed.text)")
             let mail = try #require(try await evening.world.mails("ticket-received", to: "cleo").first)
             #expect(mail.attachedFiles.contains { $0.isPDF })
-            #expect(try await evening.world.notifications("ticket-passed-on", of: evening.ada).count == 1)
-            #expect(try await evening.scan(code, nonce: "1")["reason"] == .string("transferred"))
-            #expect(try await evening.names(matching: "cleo%40example") == ["Cleo"])
+            expect(try await evening.world.notifications("ticket-passed-on", of: evening.ada).count == 1)
+            expect(try await evening.scan(code, nonce: "1")["reason"] == .string("transferred"))
+            expect(try await evening.names(matching: "cleo%40example") == ["Cleo"])
         }
     }
 
@@ -223,8 +224,8 @@ import Testing
                 "complimentary": true, "userId": "\(evening.ada.id)"}
                 """
             try await evening.world.create("/v1/reservations", body)
-            #expect(try await evening.names(matching: "") == [""])
-            #expect(try await evening.names(matching: "ada") == [])
+            expect(try await evening.names(matching: "") == [""])
+            expect(try await evening.names(matching: "ada") == [])
         }
     }
 
@@ -238,9 +239,9 @@ import Testing
                     && mails.allSatisfy { $0.firstText.contains("Town Hall") && $0.attachedFiles.count == 2 }
             )
             for place in ["Barn", "Big Barn"] { try await evening.move(to: place) }
-            #expect(try await evening.world.notifications("event-moved", of: evening.ada).count == 1)
+            expect(try await evening.world.notifications("event-moved", of: evening.ada).count == 1)
             try await evening.world.runJobs(after: .seconds(601))
-            #expect(try await evening.world.notifications("event-moved", of: evening.ada).count == 2)
+            expect(try await evening.world.notifications("event-moved", of: evening.ada).count == 2)
         }
     }
 
@@ -256,9 +257,9 @@ import Testing
             )
             let berta = try await world.client.user("berta")
             try await world.create(uri + "/waitlist", place, as: berta)
-            #expect(try await world.post(uri + "/cancel", "{}").status == 200)
+            expect(try await world.post(uri + "/cancel", "{}").status == 200)
             for user in [evening.ada, berta] {
-                #expect(try await world.notifications("cancelled-before-purchase", of: user).count == 1)
+                expect(try await world.notifications("cancelled-before-purchase", of: user).count == 1)
             }
         }
     }
@@ -268,7 +269,7 @@ import Testing
             let staff = try await evening.world.browser(evening.world.owner)
             let editor = try await staff.open("/organize/\(evening.event)/questions").form()
             let asked = ["names": "yes", "label0": "Meal", "choices0": "Fish\r\n Vegan \r\n", "required0": "yes"]
-            #expect(try await staff.send(editor, asked).text.contains("The questions are saved."))
+            expect(try await staff.send(editor, asked).text.contains("The questions are saved."))
 
             let guest = try await evening.world.browser(evening.ada)
             let held = try await guest.send(guest.open("/events/\(evening.event)").form())
@@ -276,7 +277,7 @@ import Testing
             #expect(refused.status == 422 && refused.text.contains("Please choose one of the answers."))
             let done = try await guest.send(refused.form(), ["guest1-answer1": "Vegan"])
             #expect(done.text.contains("You have one ticket") && done.text.contains("Zoë"), "\(done.text)")
-            #expect(try await staff.open("/organize/\(evening.event)/guests?q=zoe").text.contains("Vegan"))
+            expect(try await staff.open("/organize/\(evening.event)/guests?q=zoe").text.contains("Vegan"))
 
             let number = try #require(done.html.firstMatch(of: #/\/tickets\/([0-9]+)\//#)?.1)
             let address = "/events/\(evening.event)/door"
@@ -287,7 +288,7 @@ import Testing
             let admitted = try await staff.send(found.form(), ["admit": String(number)])
             #expect(admitted.text.contains("Come in: Zoë."), "\(admitted.text)")
             let undo = try #require(admitted.html.firstMatch(of: #/name="undo" value="([^"]*)"/#)?.1)
-            #expect(try await staff.send(admitted.form(), ["undo": String(undo)]).text.contains("Undone."))
+            expect(try await staff.send(admitted.form(), ["undo": String(undo)]).text.contains("Undone."))
         }
     }
 }

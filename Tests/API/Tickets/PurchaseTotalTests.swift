@@ -1,5 +1,6 @@
 import DomainHarness
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -20,7 +21,7 @@ import Testing
             let review = try await browser.send(held.form(), ["gift": "50"])
             #expect(review.text.contains("Your gift $50.00 To pay $86.00"), "\(review.text)")
             #expect(review.text.contains("Pay $86") && scene.world.sessions(at: scene.now).isEmpty)
-            #expect(try await browser.send(review.form()).text.contains("$86 for A well"))
+            expect(try await browser.send(review.form()).text.contains("$86 for A well"))
             #expect(
                 scene.world.sessions(at: scene.now).map(\.parameters.item)
                     == ["3 tickets for A well, and a gift of 50.00 USD"]

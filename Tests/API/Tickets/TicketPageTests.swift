@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -17,11 +18,11 @@ import Testing
             let held = try await browser.send(form)
             #expect(held.text.contains("Two tickets are held for you"), "\(held.text)")
             #expect(held.text.contains("$24.00"))
-            #expect(try await browser.send(form).address == held.address)
-            #expect(try await scene.places().held == 2)
+            expect(try await browser.send(form).address == held.address)
+            expect(try await scene.places().held == 2)
             let more = try await browser.send(form, ["places1": "3"])
             #expect(more.address != held.address)
-            #expect(
+            expect(
                 try await browser.send(more.form(more.address + "/release")).text.contains("The tickets were released")
             )
 
@@ -32,7 +33,7 @@ import Testing
             }
             let tickets = try await browser.open("/me/tickets")
             #expect(tickets.html.matches(of: #/aria-label="Ticket code"/#).count == 2)
-            #expect(try await scene.places().sold == 2)
+            expect(try await scene.places().sold == 2)
         }
     }
 
@@ -41,7 +42,7 @@ import Testing
             try await browser.signUp("ada")
             let page = try await browser.open("/events/\(scene.event)")
             #expect(page.text.contains("Runner , free") && page.text.contains("Register"))
-            #expect(try await browser.send(page.form()).text.contains("You have one ticket"))
+            expect(try await browser.send(page.form()).text.contains("You have one ticket"))
         }
     }
 
@@ -57,8 +58,8 @@ import Testing
             #expect(form.fields["places1"] == "2" && form.fields["code"] == "WINTER")
             let held = try await browser.send(form, ["code": ""])
             #expect(held.text.contains("You have $1.00. Add at least $23"), "\(held.text)")
-            #expect(try await browser.send(held.form()).text.contains("Your wallet balance is too low"))
-            #expect(try await scene.places().held == 2)
+            expect(try await browser.send(held.form()).text.contains("Your wallet balance is too low"))
+            expect(try await scene.places().held == 2)
             scene.server.advance(seconds: 700)
             let over = try await browser.open(held.address)
             #expect(over.text.contains("Your tickets are no longer held"))
@@ -77,11 +78,11 @@ import Testing
             let link = try #require(page.html.firstMatch(of: #/href="([^"]*waitlist[^"]*)"/#)?.1)
             let waiting = try await eve.send(eve.open(String(link)).form(), ["places": "3"])
             #expect(waiting.text.contains("You are on the waitlist For three tickets: Runner"), "\(waiting.text)")
-            #expect(
+            expect(
                 try await eve.open("/events/\(scene.event)").text.contains("You are on the waitlist for three tickets.")
             )
             let form = try #require(waiting.html.firstMatch(of: #/action="(/waitlist/[0-9]+/leave)"/#)?.1)
-            #expect(try await eve.send(waiting.form(String(form))).address == "/events/\(scene.event)")
+            expect(try await eve.send(waiting.form(String(form))).address == "/events/\(scene.event)")
             #expect(held.text.contains("Ten tickets are held for you"))
         }
     }
@@ -98,7 +99,7 @@ import Testing
                 return try #require(found.first { $0.hasSuffix(what) }, "\(page.text)")
             }
             let form = try await browser.open(link("pass-on")).form()
-            #expect(
+            expect(
                 try await browser.send(form, ["username": "nobody"]).text.contains("There is no user named “nobody”.")
             )
             let passed = try await browser.send(form, ["username": "friend"])
@@ -107,8 +108,8 @@ import Testing
             #expect(back.text.contains("You will be refunded $12.00."))
             let returned = try await browser.send(back.form())
             #expect(returned.text.contains("The ticket has been returned"), "\(returned.text)")
-            #expect(try await browser.open("/me/tickets").text.contains("You have no upcoming tickets."))
-            #expect(try await scene.places().sold == 1)
+            expect(try await browser.open("/me/tickets").text.contains("You have no upcoming tickets."))
+            expect(try await scene.places().sold == 1)
         }
     }
 
@@ -118,10 +119,10 @@ import Testing
             let held = try await browser.send(browser.open("/events/\(scene.event)").form())
             let eve = Browser(scene.client.client)
             try await eve.signUp("eva")
-            #expect(try await eve.open(held.address).status == 404)
-            #expect(try await eve.open("/organize/\(scene.event)").status == 403)
-            #expect(try await eve.open("/events/\(scene.event)/door").status == 404)
-            #expect(try await eve.open("/console").status == 403)
+            expect(try await eve.open(held.address).status == 404)
+            expect(try await eve.open("/organize/\(scene.event)").status == 403)
+            expect(try await eve.open("/events/\(scene.event)/door").status == 404)
+            expect(try await eve.open("/console").status == 403)
         }
     }
 

@@ -2,6 +2,7 @@ import Domain
 import KVStore
 import ModelStore
 import Raft
+import TestAssertions
 import Testing
 
 /// One user's client. It retries after every unknown outcome and every rejection.
@@ -86,6 +87,6 @@ func retryingClientsKeepTheirSessions(_ seed: UInt64) async throws {
     for user in users {
         let named = try await fixture.find(user.record.username.description)
         #expect(named?.record == user.record)
-        #expect(try await fixture.accounts.loginCandidate(user.record.id).user == user.record.id)
+        expect(try await fixture.accounts.loginCandidate(user.record.id).user == user.record.id)
     }
 }

@@ -1,5 +1,6 @@
 import Domain
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import DomainAccounts
@@ -10,13 +11,13 @@ import Testing
         let allowance = Allowance(key: key, limit: 10)
         let (start, end) = (Instant(milliseconds: 5), Instant(milliseconds: 86_400_005))
         _ = try await Fixture().services.database.transact { txn async throws in
-            #expect(try await allowance.take(7, at: start, txn))
-            #expect(try await !allowance.take(4, at: start, txn))
-            #expect(try await allowance.remaining(at: start, txn) == (3, end))
-            #expect(try await allowance.take(3, at: Instant(milliseconds: 86_400_004), txn))
-            #expect(try await txn.bytes(key.bytes) == [1, 2, 5, 4, 10])
-            #expect(try await Allowance(key: key, limit: 5).isUsedUp(at: start, txn))
-            #expect(try await allowance.take(10, at: end, txn))
+            expect(try await allowance.take(7, at: start, txn))
+            expect(try await !allowance.take(4, at: start, txn))
+            expect(try await allowance.remaining(at: start, txn) == (3, end))
+            expect(try await allowance.take(3, at: Instant(milliseconds: 86_400_004), txn))
+            expect(try await txn.bytes(key.bytes) == [1, 2, 5, 4, 10])
+            expect(try await Allowance(key: key, limit: 5).isUsedUp(at: start, txn))
+            expect(try await allowance.take(10, at: end, txn))
         }
     }
 }

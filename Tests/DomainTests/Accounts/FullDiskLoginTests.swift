@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainAccounts
@@ -17,11 +18,11 @@ import Testing
         let accounts = Accounts(services, secrets: fixture.secrets)
 
         let grant = try await accounts.openSession(accounts.loginCandidate(admin))
-        #expect(try await accounts.refresh(grant.refreshToken).session == grant.session)
+        expect(try await accounts.refresh(grant.refreshToken).session == grant.session)
         await #expect(throws: TransactionError.diskFull) {
             try await accounts.openSession(accounts.loginCandidate(donor))
         }
         try await accounts.endSession(earlier.session, of: donor)
-        #expect(try await !accounts.holds(earlier.session, of: donor, epoch: earlier.epoch))
+        expect(try await !accounts.holds(earlier.session, of: donor, epoch: earlier.epoch))
     }
 }

@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainAccounts
@@ -43,7 +44,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         let first = try await fixture.session("amelie")
         let answer = try await accounts.refresh(first.refreshToken)
         fixture.backend.advance(by: .seconds(9))
-        #expect(try await accounts.refresh(first.refreshToken).refreshToken == answer.refreshToken)
+        expect(try await accounts.refresh(first.refreshToken).refreshToken == answer.refreshToken)
         _ = try await accounts.refresh(answer.refreshToken)
     }
 
@@ -55,8 +56,8 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         fixture.backend.advance(by: .seconds(11))
         await expectOver(first.refreshToken)
         await expectOver(second.refreshToken)
-        #expect(try await !holds(second, view()))
-        #expect(try await holds(other, view()))
+        expect(try await !holds(second, view()))
+        expect(try await holds(other, view()))
         _ = try await accounts.refresh(other.refreshToken)
     }
 
@@ -116,8 +117,8 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         try await accounts.endSession(one.session, of: one.user)
         try await accounts.endSession(one.session, of: one.user)
         await expectOver(one.refreshToken)
-        #expect(try await !holds(one, view()))
-        #expect(try await holds(other, view()))
+        expect(try await !holds(one, view()))
+        expect(try await holds(other, view()))
     }
 
     @Test func endingAnotherUsersSessionHasNoEffect() async throws {
@@ -138,11 +139,11 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         let other = try await fixture.session("amelie")
         let candidate = try await accounts.loginCandidate(user)
         _ = try await accounts.changePassword(candidate, to: "new", keeping: one.session)
-        #expect(try await holds(one, view()))
-        #expect(try await !holds(other, view()))
+        expect(try await holds(one, view()))
+        expect(try await !holds(other, view()))
         await expectOver(other.refreshToken)
-        #expect(try await holds(accounts.refresh(one.refreshToken), view()))
-        #expect(try await holds(fixture.session("amelie"), view()))
+        expect(try await holds(accounts.refresh(one.refreshToken), view()))
+        expect(try await holds(fixture.session("amelie"), view()))
         // The password has changed since it was checked.
         await #expect(throws: DomainError.self) { try await accounts.openSession(candidate) }
         await #expect(throws: DomainError.self) {
@@ -157,15 +158,15 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         let roles: Roles = [.donor, .agent]
         let changed = try await accounts.setRoles(roles, of: user.record.id, ifVersion: user.version, admin)
         #expect(changed.user.record.roles == roles)
-        #expect(try await !holds(before, view()))
+        expect(try await !holds(before, view()))
         let after = try await accounts.refresh(before.refreshToken)
         #expect(after.roles == roles)
-        #expect(try await holds(after, view()))
+        expect(try await holds(after, view()))
         // A later password change does not bring the old roles back.
         let candidate = try await accounts.loginCandidate(user.record.id)
         _ = try await accounts.changePassword(candidate, to: "new", keeping: before.session)
-        #expect(try await !holds(before, view()))
-        #expect(try await holds(after, view()))
+        expect(try await !holds(before, view()))
+        expect(try await holds(after, view()))
     }
 
     @Test func anAdminEndsOnlyTheGivenUsersSessions() async throws {
@@ -177,15 +178,15 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         for _ in 0..<2 {
             _ = try await accounts.endSessions(of: user, admin)
             for session in sessions {
-                #expect(try await !holds(session, view()))
-                #expect(try await !accounts.holds(session.session, of: user, epoch: session.epoch))
+                expect(try await !holds(session, view()))
+                expect(try await !accounts.holds(session.session, of: user, epoch: session.epoch))
                 await expectOver(session.refreshToken)
             }
         }
-        #expect(try await holds(other, view()))
+        expect(try await holds(other, view()))
         _ = try await accounts.refresh(other.refreshToken)
         // The password still opens a valid session.
-        #expect(try await holds(accounts.refresh(fixture.session("amelie").refreshToken), view()))
+        expect(try await holds(accounts.refresh(fixture.session("amelie").refreshToken), view()))
     }
 
     /// A password change spares the session in which it was made; an administrator spares none.
@@ -193,9 +194,9 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         let user = try await fixture.user("amelie").record.id
         let kept = try await fixture.session("amelie")
         _ = try await accounts.changePassword(accounts.loginCandidate(user), to: "new", keeping: kept.session)
-        #expect(try await holds(kept, view()))
+        expect(try await holds(kept, view()))
         _ = try await accounts.endSessions(of: user, Actor(user: UserID(1), roles: .admin))
-        #expect(try await !holds(kept, view()))
+        expect(try await !holds(kept, view()))
         await expectOver(kept.refreshToken)
     }
 
@@ -212,7 +213,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
             try await accounts.endSessions(of: UserID(5), Actor(user: UserID(1), roles: .admin))
         }
         #expect(fixture.backend.contents == before)
-        #expect(try await holds(session, view()))
+        expect(try await holds(session, view()))
     }
 
     @Test func onlyAdminsAssignRolesAndCannotDemoteThemselves() async throws {
@@ -242,7 +243,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         let refreshed = try await accounts.refresh(first.refreshToken)
         _ = try await fixture.session("amelie")
         await expectOver(second.refreshToken)
-        #expect(try await !holds(second, view()))
+        expect(try await !holds(second, view()))
         _ = try await accounts.refresh(refreshed.refreshToken)
     }
 
@@ -279,7 +280,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         }
         for grant in ended { #expect(!holds(grant, view)) }
         while try await log.sweep(before: try #require(view.readUpTo)) {}
-        #expect(try await log.entries(since: nil).revocations.isEmpty)
+        expect(try await log.entries(since: nil).revocations.isEmpty)
         view.forget(before: try #require(view.readUpTo).advanced(by: .seconds(1)))
         for grant in ended { #expect(holds(grant, view)) }
     }
@@ -314,7 +315,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
             let (noted, upTo) = try await log.entries(since: nil)
             #expect(noted.count == count)
             while try await log.sweep(before: upTo) {}
-            #expect(try await log.entries(since: nil).revocations.isEmpty)
+            expect(try await log.entries(since: nil).revocations.isEmpty)
         }
     }
 }

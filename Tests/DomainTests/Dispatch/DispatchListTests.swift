@@ -1,5 +1,6 @@
 import Domain
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import DomainDispatch
@@ -15,9 +16,9 @@ import Testing
                 _ = try await associates.engage(rita, in: .personal(manager), skills: [], zones: nil, by: manager)
                 organizations.append(.personal(manager))
             }
-            #expect(try await associates.status(of: rita).organizations == organizations.sorted())
+            expect(try await associates.status(of: rita).organizations == organizations.sorted())
             for organization in organizations { try await associates.dismiss(rita, from: organization, by: rita) }
-            #expect(try await associates.refusals(by: rita) == organizations.sorted())
+            expect(try await associates.refusals(by: rita) == organizations.sorted())
         }
     }
 
@@ -62,7 +63,7 @@ import Testing
             let scheduled = try await world.request(service) { $0.startsAt = world.now.advanced(by: .seconds(86_400)) }
             try await world.cancel(world.request(service))
             let searching = try await world.request(service)
-            #expect(try await world.requests.open(of: world.rita).map(\.id) == [searching, scheduled])
+            expect(try await world.requests.open(of: world.rita).map(\.id) == [searching, scheduled])
         }
     }
 }

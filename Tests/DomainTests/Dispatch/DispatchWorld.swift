@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -19,7 +20,7 @@ struct DispatchWorld: Sendable {
     static func run(_ script: (DispatchWorld) async throws -> Void) async throws {
         let world = try await DispatchWorld()
         try await script(world)
-        #expect(try await world.breaches() == [])
+        expect(try await world.breaches() == [])
     }
 
     init(seed: UInt64 = 1) async throws {

@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -82,38 +83,38 @@ private struct OrderScene {
                         )
                         #expect(step != last && error.code == "illegal-transition" && error.possible == own)
                     }
-                    #expect(try await scene.read() == before)
+                    expect(try await scene.read() == before)
                 }
             }
-            #expect(try await scene.events() == ["accepted", "arrived", "started", "stopped", "waived"])
-            #expect(try await scene.isFree())
+            expect(try await scene.events() == ["accepted", "arrived", "started", "stopped", "waived"])
+            expect(try await scene.isFree())
         }
     }
 
     @Test func arrivalNeedsACurrentPositionNearThePlaceOrTheCode() async throws {
         try await OrderScene.run { scene async throws in
             try await scene.world.pass(seconds: 121)
-            #expect(try await scene.refusal(.arrive(code: nil)) == "too-far")
+            expect(try await scene.refusal(.arrive(code: nil)) == "too-far")
             try scene.world.move(scene.alan, to: 201)
-            #expect(try await scene.refusal(.arrive(code: nil)) == "too-far")
-            #expect(try await scene.refusal(.arrive(code: "x")) == "wrong-code")
-            #expect(try await scene.take(.arrive(code: " " + scene.accepted.code)).status == .arrived)
+            expect(try await scene.refusal(.arrive(code: nil)) == "too-far")
+            expect(try await scene.refusal(.arrive(code: "x")) == "wrong-code")
+            expect(try await scene.take(.arrive(code: " " + scene.accepted.code)).status == .arrived)
         }
     }
 
     @Test func afterFiveWrongCodesOneTryAMinuteIsAllowed() async throws {
         try await OrderScene.run { scene async throws in
             let (right, wrong) = (OrderStep.start(code: scene.accepted.code), OrderStep.start(code: "x"))
-            for _ in 0..<2 { #expect(try await scene.refusal(.arrive(code: "x")) == "wrong-code") }
+            for _ in 0..<2 { expect(try await scene.refusal(.arrive(code: "x")) == "wrong-code") }
             try await scene.take(.arrive(code: nil))
-            for _ in 0..<3 { #expect(try await scene.refusal(wrong) == "wrong-code") }
+            for _ in 0..<3 { expect(try await scene.refusal(wrong) == "wrong-code") }
             await #expect(throws: TooManyOrderCodes.self) { try await scene.take(right) }
             try await scene.world.pass(seconds: 60)
-            #expect(try await scene.refusal(wrong) == "wrong-code")
+            expect(try await scene.refusal(wrong) == "wrong-code")
             try await scene.world.pass(seconds: 55)
             await #expect(throws: TooManyOrderCodes.self) { try await scene.take(right) }
             try await scene.world.pass(seconds: 5)
-            #expect(try await scene.take(right).status == .started)
+            expect(try await scene.take(right).status == .started)
         }
     }
 
@@ -126,7 +127,7 @@ private struct OrderScene {
             let order = try await scene.read()
             #expect(order.status == (fee == 0 ? .cancelled : .unpaid) && order.bill.total == fee)
             #expect(order.outcome == .cancelled && order.releasedAt == order.endedAt && order.list == .cancelled)
-            #expect(try await scene.isFree())
+            expect(try await scene.isFree())
         }
     }
 
@@ -134,16 +135,16 @@ private struct OrderScene {
         try await OrderScene.run { scene async throws in
             try await scene.take(.arrive(code: nil))
             try await scene.world.cancel(scene.accepted.request, by: scene.world.mia)
-            #expect(try await scene.read().status == .cancelled)
+            expect(try await scene.read().status == .cancelled)
         }
     }
 
     @Test func anAssociateWhoDoesNotComeLosesTheOrder() async throws {
         try await OrderScene.run { scene async throws in
-            #expect(try await scene.after(5_395).status == .accepted)
-            #expect(try await scene.after(5).status == .cancelled)
-            #expect(try await scene.world.read(scene.accepted.request).status == .searching)
-            #expect(try await scene.isFree())
+            expect(try await scene.after(5_395).status == .accepted)
+            expect(try await scene.after(5).status == .cancelled)
+            expect(try await scene.world.read(scene.accepted.request).status == .searching)
+            expect(try await scene.isFree())
         }
     }
 
@@ -152,18 +153,18 @@ private struct OrderScene {
         try await OrderScene.run(startsIn: 600) { scene async throws in
             try await scene.take(.arrive(code: nil))
             try await scene.world.pass(seconds: 890)
-            #expect(try await scene.refusal(.noShow) == "too-early")
+            expect(try await scene.refusal(.noShow) == "too-early")
             if isReported {
                 try await scene.world.pass(seconds: 10)
                 try scene.world.move(scene.alan, to: 100)
                 try await scene.take(.noShow)
             } else {
-                #expect(try await scene.after(3_600).status == .arrived)
+                expect(try await scene.after(3_600).status == .arrived)
                 try scene.world.move(scene.alan, to: 100)
             }
             let order = try await scene.after(10)
             #expect(order.status == .unpaid && order.outcome == .noShow && order.bill.total == 500)
-            #expect(try await scene.isFree())
+            expect(try await scene.isFree())
         }
     }
 
@@ -172,15 +173,15 @@ private struct OrderScene {
             let (world, place) = (scene.world, try DispatchWorld.point())
             try await world.pass(seconds: 1)
             try world.registry[Positions.self].report(place, accuracyMeters: 5_000, at: world.now, of: scene.alan)
-            #expect(try await scene.refusal(.arrive(code: nil)) == "too-far")
+            expect(try await scene.refusal(.arrive(code: nil)) == "too-far")
             try await scene.take(.arrive(code: scene.accepted.code))
             try await world.pass(seconds: 301)
-            #expect(try await scene.refusal(.noShow) == "too-far")
+            expect(try await scene.refusal(.noShow) == "too-far")
             try world.move(scene.alan, to: 4_000)
-            #expect(try await scene.refusal(.noShow) == "too-far")
+            expect(try await scene.refusal(.noShow) == "too-far")
             let abandoned = try await scene.after(3_600)
             #expect(abandoned.status == .cancelled && abandoned.bill.total == 0)
-            #expect(try await world.read(abandoned.request).status == .cancelled)
+            expect(try await world.read(abandoned.request).status == .cancelled)
         }
     }
 
@@ -191,23 +192,23 @@ private struct OrderScene {
                 try await scene.world.database.snapshot().hasOverdueOrder(of: scene.world.rita, at: scene.world.now)
             }
             try await scene.start()
-            #expect(try await scene.after(595).status == .started)
+            expect(try await scene.after(595).status == .started)
             let ended = try await scene.after(5)
             #expect(ended.status == .unpaid && ended.minutes == 10 && ended.bill.total == 1_500)
-            #expect(try await scene.after(290).releasedAt == nil)
-            #expect(try await !scene.isFree())
-            #expect(try await !isOverdue())
+            expect(try await scene.after(290).releasedAt == nil)
+            expect(try await !scene.isFree())
+            expect(try await !isOverdue())
 
             let released = try await scene.after(11).releasedAt
             #expect(released == ended.endedAt?.advanced(by: .seconds(300)))
-            #expect(try await scene.isFree())
-            #expect(try await isOverdue())
-            #expect(try await scene.take(.waive(reason: "Charity"), by: scene.world.mia).releasedAt == released)
-            #expect(try await !isOverdue())
+            expect(try await scene.isFree())
+            expect(try await isOverdue())
+            expect(try await scene.take(.waive(reason: "Charity"), by: scene.world.mia).releasedAt == released)
+            expect(try await !isOverdue())
 
-            #expect(try await scene.after(89 * 86_400).list == .completed)
-            #expect(try await scene.after(86_400).list == .archived)
-            #expect(try await scene.events().suffix(4) == ["stopped", "released", "waived", "archived"])
+            expect(try await scene.after(89 * 86_400).list == .completed)
+            expect(try await scene.after(86_400).list == .archived)
+            expect(try await scene.events().suffix(4) == ["stopped", "released", "waived", "archived"])
         }
     }
 
@@ -226,7 +227,7 @@ private struct OrderScene {
             try await scene.start()
             let closed = try await scene.take(.stop, by: scene.world.rita)
             #expect(closed.status == .closed && closed.billing.invoice != nil && closed.releasedAt != nil)
-            #expect(try await scene.take(.stop) == closed)
+            expect(try await scene.take(.stop) == closed)
         }
     }
 
@@ -246,7 +247,7 @@ private struct OrderScene {
                 var order = closed
                 damage(&order)
                 _ = try await scene.world.database.transact { $0.put(order.encoded, at: key) }
-                #expect(try await scene.world.breaches().contains { $0.contains(breach) }, "\(breach)")
+                expect(try await scene.world.breaches().contains { $0.contains(breach) }, "\(breach)")
             }
             _ = try await scene.world.database.transact { $0.put(closed.encoded, at: key) }
         }

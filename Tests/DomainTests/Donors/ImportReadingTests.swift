@@ -1,5 +1,6 @@
 import Domain
 import Raft
+import TestAssertions
 import Testing
 
 @testable import DomainDonors
@@ -62,7 +63,7 @@ import Testing
         let bytes = try "Name;Amount;Date\n\(name);5;2025-03-04\n".unicodeScalars.map { scalar in
             try #require((0...UInt8.max).first { encoding.character($0) == scalar })
         }
-        #expect(try await Self.read(bytes) == ["\(name) - 500 2025-03-04"])
+        expect(try await Self.read(bytes) == ["\(name) - 500 2025-03-04"])
     }
 
     private static func changed(_ pairs: KeyValuePairs<String, String>) -> String {
@@ -86,15 +87,15 @@ import Testing
         changed(["Date": "Date (UTC)", "2025-12-31": "46023.125", "2025-03-04": "45720"]),
     ])
     func ordinaryVariantsGiveTheSameGifts(file: String) async throws {
-        #expect(try await Self.read(file.utf8) == Self.gifts)
+        expect(try await Self.read(file.utf8) == Self.gifts)
     }
 
     @Test func encodingsGiveTheSameGifts() async throws {
         let windows = Self.sample.unicodeScalars.map { $0 == "’" ? 0x92 : UInt8($0.value) }
-        #expect(try await Self.read(windows) == Self.gifts)
+        expect(try await Self.read(windows) == Self.gifts)
         for text in [Self.sample, "\u{FEFF}" + Self.sample] {
-            #expect(try await Self.read(text.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }) == Self.gifts)
-            #expect(try await Self.read(text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 255)] }) == Self.gifts)
+            expect(try await Self.read(text.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }) == Self.gifts)
+            expect(try await Self.read(text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 255)] }) == Self.gifts)
         }
     }
 
@@ -104,7 +105,7 @@ import Testing
             (["2025-12-31": "31/12/2025,\nA,,1,12/31/2025", "2025-03-04": "03/04/2025"], "dateOrder"),
             (["1250.00": "1.250", "12.50": "12"], "decimalMark"), (["1250.00": "1.250"], "decimalMark"),
         ]
-        for (changes, question) in cases { #expect(try await Self.read(Self.changed(changes).utf8) == [question]) }
+        for (changes, question) in cases { expect(try await Self.read(Self.changed(changes).utf8) == [question]) }
     }
 
     @Test(arguments: [
@@ -114,7 +115,7 @@ import Testing
     ])
     func aBadRowSpoilsOnlyItself(row: String) async throws {
         let file = Self.changed(["Ada L": row + "\nAda L"])
-        #expect(try await Self.read(file.utf8) == [Self.gifts[0], "line 3", Self.gifts[1]])
+        expect(try await Self.read(file.utf8) == [Self.gifts[0], "line 3", Self.gifts[1]])
     }
 
     @Test func rowsDoNotDependOnHowTheFileIsDividedOrResumed() {

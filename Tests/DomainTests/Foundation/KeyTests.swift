@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import Raft
+import TestAssertions
 import Testing
 
 private let table = Table(0xF0)
@@ -37,10 +38,10 @@ private func precedes(_ a: DomainKey, _ b: DomainKey) -> Bool { a.bytes.lexicogr
     var reader = try KeyReader(key.bytes)
     #expect(reader.bucket == Bucket(of: user))
     #expect(reader.table == table)
-    #expect(try reader.number() == 77)
-    #expect(try reader.text() == "a\0b")
-    #expect(try reader.newestFirst() == 5)
-    #expect(try reader.byte() == 9)
+    expect(try reader.number() == 77)
+    expect(try reader.text() == "a\0b")
+    expect(try reader.newestFirst() == 5)
+    expect(try reader.byte() == 9)
     #expect(reader.isAtEnd)
     #expect(throws: RecordError.self) { try reader.number() }
 }

@@ -1,10 +1,11 @@
 import Domain
+import TestAssertions
 import Testing
 
 @Test func currenciesHaveTheirOwnMinorUnits() throws {
-    #expect(try #require(Currency("USD")).exponent == 2)
-    #expect(try #require(Currency("JPY")).exponent == 0)
-    #expect(try #require(Currency("KWD")).exponent == 3)
+    expect(try #require(Currency("USD")).exponent == 2)
+    expect(try #require(Currency("JPY")).exponent == 0)
+    expect(try #require(Currency("KWD")).exponent == 3)
     for none in ["", "usd", "XXX", "XTS", "XAU", "USN", "US", "USDX", "ZZZ"] { #expect(Currency(none) == nil) }
 }
 

@@ -4,6 +4,7 @@ import KVStore
 import ModelStore
 import PaymentSandbox
 import Raft
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -52,8 +53,8 @@ import Testing
                 _ = try await new.reconciliation.refund(charge: id)
             }
         }
-        #expect(try await new.reconcile() == [])
-        #expect(try await new.balance(of: .suspense) == 0)
+        expect(try await new.reconcile() == [])
+        expect(try await new.balance(of: .suspense) == 0)
         try await audit(new, listed: [])
     }
 

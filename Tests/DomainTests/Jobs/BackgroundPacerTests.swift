@@ -2,6 +2,7 @@ import DomainHarness
 import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -57,11 +58,11 @@ import Testing
     }
 
     @Test func workIsNotSlowedWithoutRequests() throws {
-        #expect(try steps(workers: 1, slow: 1..<40, requestsPerSecond: 5)[0].count > 2_800)
+        expect(try steps(workers: 1, slow: 1..<40, requestsPerSecond: 5)[0].count > 2_800)
     }
 
     @Test func aBusyStoreDoesNotSlowWorkWhileRequestsAreServedInTime() throws {
-        #expect(try steps(workers: 1, slow: 1..<40, slowShare: 0)[0].count > 2_800)
+        expect(try steps(workers: 1, slow: 1..<40, slowShare: 0)[0].count > 2_800)
     }
 
     @Test func aNodeWithoutRequestsYieldsWhileThoseOfAnotherQueue() throws {
@@ -90,7 +91,7 @@ import Testing
 
     @Test func aSlowNetworkIsNotMistakenForLoad() throws {
         // A fifth of the time goes to probes.
-        #expect(try steps(workers: 1, slow: 0..<40)[0].count > 2_200)
+        expect(try steps(workers: 1, slow: 0..<40)[0].count > 2_200)
     }
 
     @Test(arguments: [false, true]) func onlyYieldingCallsAreSlowedAndAllOfThemRun(yields: Bool) throws {

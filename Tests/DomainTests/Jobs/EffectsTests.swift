@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -34,7 +35,7 @@ import Testing
         try await Self.set(.hold, jobs)
         let user = try await jobs.user("amelie")
         try await jobs.drain(for: .seconds(3 * 86_400), steps: 3)
-        #expect(await jobs.outside.mails.isEmpty)
+        expect(await jobs.outside.mails.isEmpty)
         let notices = try await jobs.notifications.inbox.list(of: user.record.id, PageRequest())
         #expect(notices.items.count == 1)
         let waiting = try await Jobs(jobs.services, jobs.handlers, effects: Effects(jobs.services, cluster: "one"))
@@ -43,10 +44,10 @@ import Testing
         // The hold also applies to a node that starts later.
         let restarted = TestJobs(model, cluster: "one")
         try await restarted.drain()
-        #expect(await restarted.outside.mails.isEmpty)
+        expect(await restarted.outside.mails.isEmpty)
         try await Self.set(.run, jobs)
         try await restarted.drain(for: .seconds(5), steps: 2)
-        #expect(await restarted.outside.mails.count == 1)
+        expect(await restarted.outside.mails.count == 1)
     }
 
     @Test func survivorStoresARecoveryForNodesThatJoinLater() async throws {
@@ -55,11 +56,11 @@ import Testing
         let database = jobs.services.database
         let recovery = try await database.snapshot().timestamp
         model.recoveredAt = recovery
-        #expect(try await !Effects(jobs.services, cluster: "one").areRunning())
+        expect(try await !Effects(jobs.services, cluster: "one").areRunning())
         model.recoveredAt = .zero
         let snapshot = try await database.snapshot()
-        #expect(try await RecoveryHold.latestRecovery(in: snapshot, of: database) == recovery)
-        #expect(try await RecoveryHold.since(in: snapshot, of: database) == recovery.instant)
+        expect(try await RecoveryHold.latestRecovery(in: snapshot, of: database) == recovery)
+        expect(try await RecoveryHold.since(in: snapshot, of: database) == recovery.instant)
     }
 
     @Test func staleValueAllowsNoCallWhileTheSwitchIsUnreadable() async throws {
@@ -68,18 +69,18 @@ import Testing
         let jobs = TestJobs(model, at: node, cluster: "one")
         let gate = EffectsGate(Effects(jobs.services, cluster: "one"), mustHold: false)
         let start = jobs.services.now
-        #expect(await gate.isOpen(start))
+        expect(await gate.isOpen(start))
         _ = node.die()
         let later = start.advanced(by: .seconds(14))
-        #expect(await !gate.isOpen(later))
-        #expect(await !gate.isOpen(later))
+        expect(await !gate.isOpen(later))
+        expect(await !gate.isOpen(later))
     }
 
     @Test func concurrentCallersSeeAHoldAfterAnIdlePeriod() async throws {
         let jobs = TestJobs(cluster: "one")
         let gate = EffectsGate(Effects(jobs.services, cluster: "one"), mustHold: false)
         let start = jobs.services.now
-        #expect(await gate.isOpen(start))
+        expect(await gate.isOpen(start))
         try await Self.set(.hold, jobs)
         let allowed = await withTaskGroup(of: Bool.self) { group in
             for _ in 0..<Home.count { group.addTask { await gate.isOpen(start.advanced(by: .seconds(14))) } }
@@ -93,16 +94,16 @@ import Testing
         let first = TestJobs(model, cluster: "one")
         _ = try await first.user("amelie")
         try await first.drain()
-        #expect(await first.outside.mails.count == 1)
+        expect(await first.outside.mails.count == 1)
         _ = try await first.user("berta")
         let copy = TestJobs(model, cluster: "two")
         try await copy.drain(for: .seconds(10), steps: 5)
-        #expect(await copy.outside.mails.isEmpty)
+        expect(await copy.outside.mails.isEmpty)
         let setting = try await Effects(copy.services, cluster: "two").setting().record
         #expect(setting.mode == .hold && setting.comment?.contains("one") == true)
         try await Self.set(.run, copy, cluster: "two")
         try await copy.drain(for: .seconds(10), steps: 5)
-        #expect(await copy.outside.mails.count == 1)
+        expect(await copy.outside.mails.count == 1)
     }
 
     @Test func theStartupOptionHoldsEffectsBeforeAnyJobRuns() async throws {
@@ -112,12 +113,12 @@ import Testing
         let copy = TestJobs(model, cluster: "one", holdsEffects: true)
         try await copy.drain()
         try await jobs.drain()
-        #expect(await copy.outside.mails.isEmpty)
-        #expect(await jobs.outside.mails.isEmpty)
+        expect(await copy.outside.mails.isEmpty)
+        expect(await jobs.outside.mails.isEmpty)
         // An operator's later change overrides the option.
         try await Self.set(.run, jobs)
         try await copy.drain(for: .seconds(5), steps: 2)
-        #expect(await copy.outside.mails.count == 1)
+        expect(await copy.outside.mails.count == 1)
     }
 
     @Test func thousandsOfHeldJobsBlockNoTimer() async throws {
@@ -135,10 +136,10 @@ import Testing
             try txn.schedule(JobTests.Count(1), at: Home(1), due: due.advanced(by: .seconds(5)))
         }
         try await jobs.drain(for: .seconds(10))
-        #expect(await jobs.workers.counts.done == 1)
+        expect(await jobs.workers.counts.done == 1)
         try await Self.set(.run, jobs)
         try await jobs.drain(for: .seconds(10))
-        #expect(await jobs.workers.counts.done == 2_001)
+        expect(await jobs.workers.counts.done == 2_001)
     }
 
     @Test func aChangeRequiresTheCurrentVersion() async throws {
@@ -149,6 +150,6 @@ import Testing
         await #expect(throws: DomainError.stale) { try await effects.set(.run, nil, ifVersion: .zero, by: nil) }
         jobs.model.level = FeatureLevel(1)
         await #expect(throws: DomainError.self) { try await effects.set(.run, nil, ifVersion: first.version, by: nil) }
-        #expect(try await effects.setting().record.mode == .hold)
+        expect(try await effects.setting().record.mode == .hold)
     }
 }

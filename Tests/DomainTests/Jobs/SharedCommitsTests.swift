@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -48,14 +49,14 @@ import Testing
     }
 
     @Test func aFailingJobDoesNotFailTheOthers() throws {
-        #expect(try commit(failing: 6).count == 31)
+        expect(try commit(failing: 6).count == 31)
         #expect(counter == .counter(31))
     }
 
     @Test func anUnknownOutcomeIsNotRepeated() throws {
         var odds = FailureOdds.none
         odds.unknownWithEffect = 1_000
-        #expect(try commit(odds: odds).isEmpty)
+        expect(try commit(odds: odds).isEmpty)
         #expect(counter == .counter(32))
     }
 

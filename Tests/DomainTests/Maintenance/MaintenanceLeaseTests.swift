@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -12,20 +13,20 @@ import Testing
     @Test func theHolderKeepsTheLeaseByRenewingIt() async throws {
         let (one, other) = (lease(1), lease(2))
         for _ in 0..<20 {
-            #expect(try await one.hold())
-            #expect(try await !other.hold())
+            expect(try await one.hold())
+            expect(try await !other.hold())
             model.advance(by: .seconds(5))
         }
     }
 
     @Test func anotherNodeTakesOverAnExpiredLease() async throws {
         let (one, other) = (lease(1), lease(2))
-        #expect(try await one.hold())
+        expect(try await one.hold())
         model.advance(by: MaintenanceLease.length - .seconds(1))
-        #expect(try await !other.hold())
+        expect(try await !other.hold())
         model.advance(by: .seconds(2))
-        #expect(try await other.hold())
-        #expect(try await !one.hold())
+        expect(try await other.hold())
+        expect(try await !one.hold())
     }
 
     @Test func oneConcurrentContenderGetsTheLease() async throws {
@@ -37,9 +38,9 @@ import Testing
     }
 
     @Test func aLeaseIsNotRenewedInItsFirstHalf() async throws {
-        #expect(try await lease(1).hold())
+        expect(try await lease(1).hold())
         let before = model.contents
-        #expect(try await lease(1).hold())
+        expect(try await lease(1).hold())
         #expect(model.contents == before)
     }
 }

@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -32,15 +33,15 @@ import Testing
         try await platform.take(100, key: "a")
         let first = try await platform.give([(cause, 7)], key: "g")
         platform.model.advance(by: RequestGarbageCollector.kept - .seconds(60))
-        #expect(try await collect().removed == 0)
+        expect(try await collect().removed == 0)
         let replay = try await platform.give([(cause, 7)], key: "g")
         #expect(replay.isReplay && replay.conclusion == first.conclusion)
         platform.model.advance(by: .seconds(120))
-        #expect(try await collect().removed == 2)
+        expect(try await collect().removed == 2)
         #expect(records == 0)
-        #expect(try await !platform.give([(cause, 7)], key: "g").isReplay)
-        #expect(try await platform.available() == 86)
-        #expect(try await platform.breaches() == [])
+        expect(try await !platform.give([(cause, 7)], key: "g").isReplay)
+        expect(try await platform.available() == 86)
+        expect(try await platform.breaches() == [])
     }
 
     @Test func onlyExpiredRecordsAreRemoved() async throws {
@@ -49,7 +50,7 @@ import Testing
             try await platform.take(10, by: UserID(user), key: "a")
             try await platform.give([(cause, 1)], from: UserID(user), key: "g")
         }
-        #expect(try await platform.give([(cause, 100)], from: UserID(1), key: "poor").refusal == "insufficient-funds")
+        expect(try await platform.give([(cause, 100)], from: UserID(1), key: "poor").refusal == "insufficient-funds")
         platform.model.advance(by: RequestGarbageCollector.kept + .seconds(1))
         try await platform.give([(cause, 1)], from: UserID(2), key: "young")
         let others = platform.model.contents.filter { $0.key[3] != Table.requests.rawValue }
@@ -58,8 +59,8 @@ import Testing
         #expect(collected.steps > 10)
         #expect(records == 1)
         #expect(platform.model.contents.filter { $0.key[3] != Table.requests.rawValue } == others)
-        #expect(try await collect().removed == 0)
-        #expect(try await platform.breaches() == [])
+        expect(try await collect().removed == 0)
+        expect(try await platform.breaches() == [])
     }
 
     @Test func manyRecordsOfOneUserAreRemovedPageByPage() async throws {
@@ -67,7 +68,7 @@ import Testing
         try await platform.take(1_000, key: "a")
         for number in 0..<250 { try await platform.give([(cause, 1)], key: "\(number)") }
         platform.model.advance(by: RequestGarbageCollector.kept + .seconds(1))
-        #expect(try await collect().removed == 251)
+        expect(try await collect().removed == 251)
         #expect(records == 0)
     }
 
@@ -91,10 +92,10 @@ import Testing
         await #expect(throws: TransactionError.unknown) { try await silent.take(500, key: "a") }
         platform.model.failures = .none
         platform.model.advance(by: RequestGarbageCollector.kept + RequestGarbageCollector.kept)
-        #expect(try await collect().removed == 0)
+        expect(try await collect().removed == 0)
         // The retry finds the original charge.
-        #expect(try await platform.take(500, key: "a").status == 201)
-        #expect(try await platform.wallets.entries(of: TestPlatform.donor, PageRequest()).items.count == 1)
+        expect(try await platform.take(500, key: "a").status == 201)
+        expect(try await platform.wallets.entries(of: TestPlatform.donor, PageRequest()).items.count == 1)
     }
 
     @Test func concurrentCollectorsKeepUnexpiredRecordsDespiteFailures() async throws {
@@ -113,13 +114,13 @@ import Testing
         try await collect()
         #expect(records == 50)
         for user in 1...50 as ClosedRange<UInt64> {
-            #expect(try await platform.give([(cause, 1)], from: UserID(user), key: "g").isReplay)
+            expect(try await platform.give([(cause, 1)], from: UserID(user), key: "g").isReplay)
         }
     }
 
     @Test func unreadableRecordsAreKept() async throws {
         platform.model.damage(TestPlatform.key("odd").place.bytes, .bytes([9]))
         platform.model.advance(by: RequestGarbageCollector.kept + .seconds(1))
-        #expect(try await collect().removed == 0)
+        expect(try await collect().removed == 0)
     }
 }

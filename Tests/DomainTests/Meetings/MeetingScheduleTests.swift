@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainMeetings
@@ -12,23 +13,23 @@ import Testing
     @Test func aSeriesKeepsItsLocalTimeAndListsMovedOccurrencesByStart() async throws {
         try await World.run { world in
             let id = try await world.create("2027-03-16T10:00", "FREQ=WEEKLY;COUNT=4")
-            #expect(try await world.starts(of: id) == ["03-16T09:00", "03-23T09:00", "03-30T08:00", "04-06T08:00"])
+            expect(try await world.starts(of: id) == ["03-16T09:00", "03-23T09:00", "03-30T08:00", "04-06T08:00"])
             try await world.change("2027-03-16T10:00", of: id) { $0.start = World.local("2027-03-30T10:00") }
             let meeting = try await world.change("2027-03-23T10:00", of: id) { $0.isCancelled = true }
             #expect((meeting.sequence, meeting.timeSequence) == (2, 0))
             let expected = ["03-23T09:00x", "03-30T08:00", "03-30T08:00", "04-06T08:00"]
-            #expect(try await world.starts(of: id) == expected)
-            #expect(try await world.starts(of: id, pageSize: 1) == expected)
-            #expect(try await world.view(id).current.occurrence == World.local("2027-03-16T10:00"))
+            expect(try await world.starts(of: id) == expected)
+            expect(try await world.starts(of: id, pageSize: 1) == expected)
+            expect(try await world.view(id).current.occurrence == World.local("2027-03-16T10:00"))
             let facts: [MeetingFact.Change] = [
                 .changed(occurrence: World.local("2027-03-16T10:00")),
                 .cancelled(occurrence: World.local("2027-03-23T10:00")),
             ]
-            #expect(try await world.facts() == facts)
+            expect(try await world.facts() == facts)
 
             try await world.change("2027-03-16T10:00", of: id) { $0.start = nil }
-            #expect(try await world.change("2027-03-23T10:00", of: id) { $0.isCancelled = false }.changes == [])
-            #expect(
+            expect(try await world.change("2027-03-23T10:00", of: id) { $0.isCancelled = false }.changes == [])
+            expect(
                 try await world.refusal { try await world.change("2027-03-17T10:00", of: id) { _ in } } == "not-found"
             )
         }
@@ -39,11 +40,11 @@ import Testing
             let id = try await world.create("2027-03-09T10:00", "FREQ=WEEKLY")
             let first = try await world.view(id).version
             try await world.change(id) { $0.recurrence = $0.recurrence }
-            #expect(try await world.view(id).version == first)
+            expect(try await world.view(id).version == first)
             try await world.change("2027-03-16T10:00", of: id) { $0.minutes = "One" }
             let second = try await world.view(id).version
             try await world.change("2027-03-16T10:00", of: id) { $0.minutes = "Two" }
-            #expect(
+            expect(
                 try await world.refusal { try await world.meetings.change(id, seen: second, by: world.ada) { _ in } }
                     == "precondition-failed"
             )
@@ -53,13 +54,13 @@ import Testing
             }
             #expect((quiet.sequence, quiet.changes.count) == (0, 1))
             let minutes = MeetingFact.Change.revised(.minutes, occurrence: World.local("2027-03-16T10:00"))
-            #expect(try await world.facts() == [minutes, minutes, .revised(.agenda, occurrence: nil)])
+            expect(try await world.facts() == [minutes, minutes, .revised(.agenda, occurrence: nil)])
 
             let renamed = try await world.change(id) { ($0.name, $0.location) = ("Council", "Hall") }
             #expect((renamed.sequence, renamed.timeSequence) == (1, 0))
             let moved = try await world.change(id) { $0.start = World.local("2027-03-09T11:00") }
             #expect((moved.sequence, moved.timeSequence, moved.changes.count) == (2, 2, 1))
-            #expect(try await world.facts() == [.changed(occurrence: nil), .changed(occurrence: nil)])
+            expect(try await world.facts() == [.changed(occurrence: nil), .changed(occurrence: nil)])
         }
     }
 
@@ -74,13 +75,13 @@ import Testing
                 { $0.recurrence = RecurrenceRule(frequency: .daily, interval: 2) }, { $0.recurrence?.end = .count(1) },
             ]
             for edit in edits {
-                #expect(try await world.refusal { try await world.change(id, edit) } == "already-begun")
+                expect(try await world.refusal { try await world.change(id, edit) } == "already-begun")
             }
             let shorter = try await world.change(id) { $0.recurrence?.end = .count(3) }
             #expect((shorter.sequence, shorter.timeSequence) == (1, 0))
             #expect(shorter.changes.map(\.occurrence) == [World.local("2027-03-03T10:00")])
             try await world.advance(to: "2027-03-04T10:00")
-            #expect(try await world.view(id).meeting.status == .ended)
+            expect(try await world.view(id).meeting.status == .ended)
         }
     }
 
@@ -88,22 +89,22 @@ import Testing
         try await World.run { world in
             let id = try await world.create("2027-03-02T10:00", "FREQ=DAILY;COUNT=2") { $0.reminderMinutes = nil }
             try await world.change("2027-03-02T10:00", of: id) { $0.start = World.local("2027-03-05T10:00") }
-            #expect(try await world.refusal { try await world.take(.archive, of: id) } == "illegal-transition")
+            expect(try await world.refusal { try await world.take(.archive, of: id) } == "illegal-transition")
             try await world.advance(to: "2027-03-05T09:59")
-            #expect(try await world.view(id).meeting.status == .scheduled)
+            expect(try await world.view(id).meeting.status == .scheduled)
             try await world.advance(to: "2027-03-05T10:00")
             let ended = try await world.view(id)
             #expect(ended.meeting.status == .ended && ended.current.startsAt == World.instant("2027-03-05T09:00"))
-            #expect(try await world.refusal { try await world.take(.cancel, of: id) } == "illegal-transition")
-            #expect(try await world.refusal { try await world.change(id) { $0.name = "Late" } } == "illegal-transition")
-            #expect(try await world.refusal { try await world.invite(["berta"], to: id) } == "illegal-transition")
+            expect(try await world.refusal { try await world.take(.cancel, of: id) } == "illegal-transition")
+            expect(try await world.refusal { try await world.change(id) { $0.name = "Late" } } == "illegal-transition")
+            expect(try await world.refusal { try await world.invite(["berta"], to: id) } == "illegal-transition")
 
             try await world.advance(to: "2027-04-04T09:59")
-            #expect(try await world.change(id) { $0.minutes = "Agreed" }.status == .ended)
+            expect(try await world.change(id) { $0.minutes = "Agreed" }.status == .ended)
             try await world.advance(to: "2027-04-04T10:01")
-            #expect(try await world.view(id).meeting.status == .archived)
-            #expect(try await world.refusal { try await world.change(id) { $0.minutes = "More" } } == "archived")
-            #expect(try await world.refusal { try await world.take(.cancel, of: id) } == "archived")
+            expect(try await world.view(id).meeting.status == .archived)
+            expect(try await world.refusal { try await world.change(id) { $0.minutes = "More" } } == "archived")
+            expect(try await world.refusal { try await world.take(.cancel, of: id) } == "archived")
             try await world.take(.archive, of: id)
         }
     }
@@ -114,9 +115,9 @@ import Testing
             try await world.take(.cancel, of: id)
             let cancelled = try await world.view(id)
             try await world.take(.cancel, of: id)
-            #expect(try await world.view(id).version == cancelled.version)
+            expect(try await world.view(id).version == cancelled.version)
             try await world.advance(to: "2027-03-09T08:00")
-            #expect(try await world.facts() == [.cancelled(occurrence: nil)])
+            expect(try await world.facts() == [.cancelled(occurrence: nil)])
             try await world.take(.archive, of: id)
             let archived = try await world.view(id).meeting
             #expect(archived.status == .archived && archived.wasCancelled && archived.sequence == 1)
@@ -130,25 +131,25 @@ import Testing
             // The first reminder would be due before the meeting exists.
             let id = try await world.create("2027-03-01T10:00", "FREQ=DAILY")
             try await world.change("2027-03-03T10:00", of: id) { $0.isCancelled = true }
-            #expect(try await world.facts().count == 1)
+            expect(try await world.facts().count == 1)
             let version = try await world.view(id).version
             try await world.advance(to: "2027-03-01T08:59")
-            #expect(try await world.facts() == [])
+            expect(try await world.facts() == [])
             try await world.advance(to: "2027-03-01T09:00")
-            #expect(try await world.facts() == [reminder("2027-03-02T10:00")])
-            #expect(try await world.view(id).version == version)
+            expect(try await world.facts() == [reminder("2027-03-02T10:00")])
+            expect(try await world.view(id).version == version)
 
             try await world.change(id) { $0.reminderMinutes = 60 }
             try await world.advance(to: "2027-03-02T08:30")
             try await world.advance(to: "2027-03-03T08:30")
-            #expect(try await world.facts() == [])
+            expect(try await world.facts() == [])
             try await world.change(id) { $0.reminderMinutes = 3_000 }
-            #expect(try await world.facts() == [reminder("2027-03-04T10:00"), reminder("2027-03-05T10:00")])
+            expect(try await world.facts() == [reminder("2027-03-04T10:00"), reminder("2027-03-05T10:00")])
 
             // After an outage, only starts that are still to come are announced.
             try await world.change(id) { $0.reminderMinutes = 60 }
             try await world.advance(to: "2027-03-20T08:30")
-            #expect(try await world.facts() == [reminder("2027-03-20T10:00")])
+            expect(try await world.facts() == [reminder("2027-03-20T10:00")])
         }
     }
 
@@ -209,16 +210,16 @@ import Testing
                 } while after != nil
                 return ids
             }
-            #expect(try await list() == [both, invited])
-            #expect(try await list { $0.organization = club } == [both])
-            #expect(try await list { $0.organization = .personal(world.ada) } == [invited])
-            #expect(try await list { $0.words = "CAFE board" } == [invited])
-            #expect(try await list { $0.words = "board roof" } == [both])
-            #expect(try await list { $0.from = World.instant("2027-03-24T00:00") } == [invited])
-            #expect(try await list { $0.to = World.instant("2027-03-10T00:00") } == [both])
-            #expect(try await list { $0.statuses = [.cancelled] } == [])
+            expect(try await list() == [both, invited])
+            expect(try await list { $0.organization = club } == [both])
+            expect(try await list { $0.organization = .personal(world.ada) } == [invited])
+            expect(try await list { $0.words = "CAFE board" } == [invited])
+            expect(try await list { $0.words = "board roof" } == [both])
+            expect(try await list { $0.from = World.instant("2027-03-24T00:00") } == [invited])
+            expect(try await list { $0.to = World.instant("2027-03-10T00:00") } == [both])
+            expect(try await list { $0.statuses = [.cancelled] } == [])
 
-            #expect(
+            expect(
                 try await world.refusal { try await world.meetings.view(as: .user(world.berta, of: hidden)) }
                     == "not-found"
             )

@@ -3,6 +3,7 @@ import DomainHarness
 import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -24,7 +25,7 @@ struct MeetingWorld: Sendable {
     static func run(_ script: (MeetingWorld) async throws -> Void) async throws {
         let world = try await MeetingWorld()
         try await script(world)
-        #expect(try await world.breaches() == [])
+        expect(try await world.breaches() == [])
     }
 
     init() async throws {

@@ -1,10 +1,11 @@
 import DomainHarness
+import TestAssertions
 import Testing
 
 /// Concurrent requests against a failing store; see ``MoneyCampaign``.
 @Suite struct CampaignTests {
     @Test(arguments: UInt64(1)...60)
     func eachRequestTakesEffectAtMostOnceAndAsReported(seed: UInt64) async {
-        #expect(await MoneyCampaign(seed: seed).run() == nil)
+        expect(await MoneyCampaign(seed: seed).run() == nil)
     }
 }

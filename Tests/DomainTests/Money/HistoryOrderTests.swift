@@ -2,6 +2,7 @@ import Domain
 import KVStore
 import ModelStore
 import Raft
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -40,8 +41,8 @@ import Testing
         #expect(all.items[0].entry.reference == late.rawValue && all.items[0].entry.money.amount == 500)
         let clearing = try await history(of: .platform(.gatewayClearing, Home(namedBy: late)))
         #expect(clearing.map(\.transfer) == [late, early])
-        #expect(try await platform.causes.transaction(late, for: TestPlatform.donor, isPrivileged: false).isGiver)
-        #expect(try await platform.breaches() == [])
+        expect(try await platform.causes.transaction(late, for: TestPlatform.donor, isPrivileged: false).isGiver)
+        expect(try await platform.breaches() == [])
     }
 
     @Test(arguments: UInt64(1)...10)
@@ -62,7 +63,7 @@ import Testing
             #expect(now.map(\.at) == now.map(\.at).sorted(by: >))
             known = now
         }
-        #expect(try await platform.breaches() == [])
+        expect(try await platform.breaches() == [])
     }
 
     /// The first release uses an entry's id as its transfer's id. The two stay equal while that release may run, and in
@@ -76,14 +77,14 @@ import Testing
         _ = try await platform.topUps.look(at: late, of: TestPlatform.donor)
         for transfer in [late, early] {
             let entry = LedgerKeys.entry(of: .wallet(TestPlatform.donor), EntryID(transfer.rawValue))
-            #expect(try await platform.services.database.snapshot().get(entry.bytes) != nil)
+            expect(try await platform.services.database.snapshot().get(entry.bytes) != nil)
         }
         platform.model.level = .newest
-        #expect(try await history().map(\.transfer) == [early, late])
+        expect(try await history().map(\.transfer) == [early, late])
         let newest = TransferID(try await platform.take(1, key: "d").ids[0])
         _ = try await platform.topUps.look(at: pending, of: TestPlatform.donor)
-        #expect(try await history().map(\.transfer) == [pending, newest, early, late])
-        #expect(try await platform.breaches() == [])
+        expect(try await history().map(\.transfer) == [pending, newest, early, late])
+        expect(try await platform.breaches() == [])
     }
 
     @Test func anEntryUnderTheWrongKeyIsFound() async throws {

@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainAccounts
@@ -79,25 +80,25 @@ import Testing
     @Test func aBounceSuppressesMailUntilTheAddressChanges() async throws {
         let welcomed = try await WelcomeScene()
         let report = Self.report(welcomed.mail)
-        #expect(try await welcomed.take(report))
-        #expect(try await welcomed.isBounced)
+        expect(try await welcomed.take(report))
+        expect(try await welcomed.isBounced)
         let delivery = try await welcomed.delivery
         #expect(delivery.status == .failed)
         #expect(delivery.tries.map(\.error) == [nil, "5.1.1 smtp; 550 no such mailbox"])
-        #expect(try await welcomed.take(report))
-        #expect(try await welcomed.delivery == delivery)
+        expect(try await welcomed.take(report))
+        expect(try await welcomed.delivery == delivery)
         _ = try await welcomed.jobs.notifications.deliveries.redeliver(delivery.id)
         try await welcomed.jobs.drain()
-        #expect(await welcomed.jobs.outside.mails.count == 1)
+        expect(await welcomed.jobs.outside.mails.count == 1)
 
         let user = welcomed.user
         _ = try await welcomed.jobs.accounts.update(user.record.id, ifVersion: user.version) {
             $0.email = "ada@example.com"
         }
-        #expect(try await !welcomed.isBounced)
+        expect(try await !welcomed.isBounced)
         // The report is about the previous address.
-        #expect(try await !welcomed.take(report))
-        #expect(try await !welcomed.isBounced)
+        expect(try await !welcomed.take(report))
+        expect(try await !welcomed.isBounced)
     }
 
     private static func complaint(_ returned: String, type: String = "abuse") -> String {
@@ -111,19 +112,19 @@ import Testing
             let chosen = try await welcomed.jobs.notifications.inbox.preferences(of: welcomed.user.record.id).chosen
             return Topic.allCases.filter { chosen.channels(of: $0).contains(.email) }
         }
-        #expect(try await !welcomed.take(Self.complaint(welcomed.mail, type: "auth-failure")))
-        #expect(try await !welcomed.take(Self.complaint("Gala-Proof: forged\r\n")))
-        #expect(try await mailedTopics() == Topic.allCases)
-        #expect(try await welcomed.take(Self.complaint(welcomed.mail)))
-        #expect(try await mailedTopics() == [.account, .receipts])
-        #expect(try await !welcomed.isBounced)
+        expect(try await !welcomed.take(Self.complaint(welcomed.mail, type: "auth-failure")))
+        expect(try await !welcomed.take(Self.complaint("Gala-Proof: forged\r\n")))
+        expect(try await mailedTopics() == Topic.allCases)
+        expect(try await welcomed.take(Self.complaint(welcomed.mail)))
+        expect(try await mailedTopics() == [.account, .receipts])
+        expect(try await !welcomed.isBounced)
     }
 
     @Test(arguments: [2 as FeatureLevel, 3])
     func aComplaintMarksTheMailboxOnlyOnceAllNodesKnowItsTable(level: FeatureLevel) async throws {
         let welcomed = try await WelcomeScene()
         welcomed.jobs.model.level = level
-        #expect(try await welcomed.take(Self.complaint(welcomed.mail)))
+        expect(try await welcomed.take(Self.complaint(welcomed.mail)))
         let tokens = MailTokens(welcomed.jobs.settings, secrets: SeededSecrets())
         let mailbox = tokens.fingerprint(of: welcomed.user.record.address.mailbox)
         let status = try await welcomed.jobs.services.database.snapshot().get(MailboxStatus.key(mailbox).bytes)
@@ -136,7 +137,7 @@ import Testing
             try await world.queue(MailingWorld.Templates.invitation, 0..<1)
             try await world.waitUntilAccepted(1)
             let mail = String(decoding: await world.server.accepted[0].mail.message, as: UTF8.self)
-            #expect(try await world.nodes[0].notifications.bounces.take(Array(Self.complaint(mail).utf8)))
+            expect(try await world.nodes[0].notifications.bounces.take(Array(Self.complaint(mail).utf8)))
             try await world.queue(MailingWorld.Templates.invitation, 0..<2)
             try await world.time.sleep(.seconds(10))
             return await world.server.accepted.map(\.mail.recipient)
@@ -150,15 +151,15 @@ import Testing
         let welcomed = try await WelcomeScene()
         let diagnostic = "smtp; 550 Requested action not taken: mailbox unavailable"
         _ = try await welcomed.take(Self.report(welcomed.mail, status: status, diagnostic: diagnostic))
-        #expect(try await welcomed.isBounced == (status == "5.5.0"))
+        expect(try await welcomed.isBounced == (status == "5.5.0"))
     }
 
     @Test func aReportWithOnlyHeadersIsAccepted() async throws {
         let welcomed = try await WelcomeScene()
         let end = try #require(welcomed.mail.firstRange(of: "\r\n\r\n"))
         let head = String(welcomed.mail[..<end.lowerBound])
-        #expect(try await welcomed.take(Self.report(head, type: "text/rfc822-headers")))
-        #expect(try await welcomed.isBounced)
+        expect(try await welcomed.take(Self.report(head, type: "text/rfc822-headers")))
+        expect(try await welcomed.isBounced)
     }
 
     /// Mail that is piped to a program has bare line feeds. The proof directly precedes a boundary.
@@ -166,7 +167,7 @@ import Testing
         let welcomed = try await WelcomeScene()
         let proof = try #require(MailPart(Array(welcomed.mail.utf8)[...]).value(Bounces.proofField))
         let report = Self.report("Gala-Proof: \(proof)", type: "text/rfc822-headers")
-        #expect(try await welcomed.take(report.replacing("\r\n", with: "\n")))
+        expect(try await welcomed.take(report.replacing("\r\n", with: "\n")))
     }
 
     /// The bounce address accepts mail from any sender.
@@ -181,11 +182,11 @@ import Testing
         for returned in [
             forged, forged + "x", forged + tokens.proof(of: delivery, to: "ada@example.org"), "", "Gala-Proof",
         ] {
-            #expect(try await !welcomed.take(Self.report(returned)), "\(returned)")
+            expect(try await !welcomed.take(Self.report(returned)), "\(returned)")
         }
-        #expect(try await welcomed.take(Self.report(foreign)))
-        #expect(try await !welcomed.isBounced)
-        #expect(try await welcomed.jobs.notifications.inbox.preferences(of: other.record.id).isBounced)
+        expect(try await welcomed.take(Self.report(foreign)))
+        expect(try await !welcomed.isBounced)
+        expect(try await welcomed.jobs.notifications.inbox.preferences(of: other.record.id).isBounced)
     }
 
     @Test(arguments: [
@@ -195,9 +196,9 @@ import Testing
     func temporaryAndUnrelatedFailuresAreIgnored(action: String, status: String) async throws {
         let welcomed = try await WelcomeScene()
         let report = Self.report(welcomed.mail, action: action, status: status, diagnostic: "smtp; 550 rejected")
-        #expect(try await !welcomed.take(report))
-        #expect(try await !welcomed.isBounced)
-        #expect(try await welcomed.delivery.status == .delivered)
+        expect(try await !welcomed.take(report))
+        expect(try await !welcomed.isBounced)
+        expect(try await welcomed.delivery.status == .delivered)
     }
 
     private static let otherFailures: [(String, String)] = [
@@ -216,8 +217,8 @@ import Testing
     @Test(arguments: otherFailures)
     func spamFullMailboxesAndRoutingDoNotMarkTheAddress(status: String, diagnostic: String) async throws {
         let welcomed = try await WelcomeScene()
-        #expect(try await !welcomed.take(Self.report(welcomed.mail, status: status, diagnostic: diagnostic)))
-        #expect(try await !welcomed.isBounced)
+        expect(try await !welcomed.take(Self.report(welcomed.mail, status: status, diagnostic: diagnostic)))
+        expect(try await !welcomed.isBounced)
     }
 
     private static let unknownMailboxes: [(String, String)] = [
@@ -232,8 +233,8 @@ import Testing
     func anUnknownMailboxIsNamedByStatusOrText(status: String, diagnostic: String) async throws {
         let welcomed = try await WelcomeScene()
         let report = Self.report(welcomed.mail, action: " Failed", status: status, diagnostic: diagnostic)
-        #expect(try await welcomed.take(report))
-        #expect(try await welcomed.isBounced)
+        expect(try await welcomed.take(report))
+        expect(try await welcomed.isBounced)
     }
 
     @Test func ordinaryAndMalformedMailsAreNotReports() async throws {

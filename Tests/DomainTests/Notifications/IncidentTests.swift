@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @Suite struct IncidentTests {
@@ -17,9 +18,9 @@ import Testing
     @Test func anyNodeSeesAndResolvesAnIncident() async {
         let (first, second) = (Incidents(platform.services), Incidents(platform.services))
         await first.raise(Self.kind, "It drips")
-        #expect(await second.open().map(\.text) == ["A leak. It drips. Fix it."])
+        expect(await second.open().map(\.text) == ["A leak. It drips. Fix it."])
         await second.resolve(Self.kind)
-        #expect(await first.open().isEmpty)
+        expect(await first.open().isEmpty)
     }
 
     @Test func aRepeatedErrorWritesOnceAMinuteAndExtendsTheIncident() async {
@@ -31,19 +32,19 @@ import Testing
         platform.model.advance(by: .seconds(400))
         await incidents.raise(Self.kind, "Third")
         platform.model.advance(by: .seconds(400))
-        #expect(await incidents.open().map(\.detail) == ["Third."])
+        expect(await incidents.open().map(\.detail) == ["Third."])
         platform.model.advance(by: .seconds(400))
-        #expect(await incidents.open().isEmpty)
+        expect(await incidents.open().isEmpty)
     }
 
     @Test func duringAnUpgradeOnlyItsOwnNodeKnowsAnIncident() async {
         platform.model.level = .realMoney
         let (incidents, stored) = (Incidents(platform.services), platform.model.contents)
         await incidents.raise(Self.kind, "It drips")
-        #expect(await incidents.open().count == 1)
+        expect(await incidents.open().count == 1)
         #expect(platform.model.contents == stored)
         platform.model.level = .incidents
         await incidents.raise(Self.kind, "It drips")
-        #expect(await Incidents(platform.services).open().count == 1)
+        expect(await Incidents(platform.services).open().count == 1)
     }
 }

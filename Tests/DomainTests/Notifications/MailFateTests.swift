@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -13,15 +14,15 @@ import Testing
         let bounces = world.notifications.bounces
         try await world.send(1, to: to)
         let report = BounceTests.report(try #require(await world.mails().first))
-        for _ in 0..<2 { #expect(try await bounces.take(Array(report.utf8))) }
-        #expect(try await world.status(1)?.fate == .bounced)
-        #expect(try await world.failures() == 1)
-        #expect(try await world.send(2, to: to) == .blocked)
-        #expect(try await world.failures() == 2)
-        #expect(try await bounces.isBlocked("Gus@example.org", in: world.database.snapshot()) == (to == .address))
+        for _ in 0..<2 { expect(try await bounces.take(Array(report.utf8))) }
+        expect(try await world.status(1)?.fate == .bounced)
+        expect(try await world.failures() == 1)
+        expect(try await world.send(2, to: to) == .blocked)
+        expect(try await world.failures() == 2)
+        expect(try await bounces.isBlocked("Gus@example.org", in: world.database.snapshot()) == (to == .address))
         try await bounces.clear(for: world.rita)
         _ = try await world.database.transact { try await bounces.unblock("gus@example.org", in: $0) }
-        #expect(try await world.send(3, to: to) == .sent)
+        expect(try await world.send(3, to: to) == .sent)
         try await world.verify()
     }
 
@@ -32,11 +33,11 @@ import Testing
             .refusedForGood(reason: "552"), .refusedForNow(reason: "451"),
             .refusedForGood(reason: "550", isRecipient: true),
         ])
-        #expect(try await world.send(1, to: to) == .failed)
-        #expect(try await world.send(2, to: to) == .queued)
+        expect(try await world.send(1, to: to) == .failed)
+        expect(try await world.send(2, to: to) == .queued)
         try await world.run(after: .seconds(60))
-        #expect(try await world.status(2)?.fate == .bounced)
-        #expect(try await world.failures() == 2)
+        expect(try await world.status(2)?.fate == .bounced)
+        expect(try await world.failures() == 2)
     }
 
     @Test(arguments: QuotaWorld.Addressee.allCases, ["5.2.2", "4.4.7"])
@@ -48,9 +49,9 @@ import Testing
             status: status,
             diagnostic: "smtp; full"
         )
-        #expect(try await !world.notifications.bounces.take(Array(report.utf8)))
-        #expect(try await world.status(1)?.fate == .bounced)
-        #expect(try await world.send(2, to: to) == .sent)
+        expect(try await !world.notifications.bounces.take(Array(report.utf8)))
+        expect(try await world.status(1)?.fate == .bounced)
+        expect(try await world.send(2, to: to) == .sent)
     }
 
     @Test func optingOutOfASenderKeepsOwnReceipts() async throws {
@@ -59,8 +60,8 @@ import Testing
         let mail = try #require(await world.mails().first)
         let link = try #require(mail.firstMatch(of: #/List-Unsubscribe: <\S+/(\w+)>/#))
         try await world.notifications.inbox.unsubscribe(String(link.1))
-        #expect(try await world.send(2, to: .user) == .optedOut)
-        #expect(try await world.send(3, to: .user, .cardPayment) == .sent)
+        expect(try await world.send(2, to: .user) == .optedOut)
+        expect(try await world.send(3, to: .user, .cardPayment) == .sent)
     }
 
     @Test func aUsersFileKeepsItsNameAndCannotInjectAHeader() {

@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainNotifications
@@ -11,9 +12,9 @@ import Testing
 
     @Test func oneNodeAtATimeUsesTheRefreshToken() async throws {
         let first = try #require(try await MailGrant.lease(7, for: 1, in: database))
-        #expect(try await MailGrant.lease(7, for: 2, in: database) == nil)
+        expect(try await MailGrant.lease(7, for: 2, in: database) == nil)
         try await first.release(7, storing: [1], in: database)
-        #expect(try await MailGrant.lease(7, for: 2, in: database)?.sealedToken == [1])
+        expect(try await MailGrant.lease(7, for: 2, in: database)?.sealedToken == [1])
     }
 
     @Test func aLateReleaseChangesNeitherTheLeaseNorANewerToken() async throws {
@@ -23,8 +24,8 @@ import Testing
         try await second.release(7, storing: [2], in: database)
         _ = try await MailGrant.lease(7, for: 3, in: database)
         try await late.release(7, storing: [1], in: database)
-        #expect(try await MailGrant.lease(7, for: 4, in: database) == nil)
-        #expect(try await MailGrant.lease(7, for: 3, in: database)?.sealedToken == [2])
+        expect(try await MailGrant.lease(7, for: 4, in: database) == nil)
+        expect(try await MailGrant.lease(7, for: 3, in: database)?.sealedToken == [2])
     }
 
     @Test func goingLiveCarriesTheTokenButNoOtherSetting() async throws {

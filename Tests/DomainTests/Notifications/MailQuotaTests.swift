@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -129,7 +130,7 @@ import Testing
         for notice in Self.templates { try await world.queue(notice.rawValue, to: .address, notice: notice) }
         try await world.run()
         for notice in Self.templates {
-            #expect(try await world.status(notice.rawValue)?.fate == .delayed, "\(notice.name)")
+            expect(try await world.status(notice.rawValue)?.fate == .delayed, "\(notice.name)")
         }
     }
 }

@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -39,7 +40,7 @@ import Testing
                 return await world.server.accepted.map { "\($0.mail.recipient) \($0.at)" }
             }
         }
-        #expect(try trace() == trace())
+        expect(try trace() == trace())
     }
 
     @Test func theRateSettingAvoidsThrottlingAndDelaysNoReceipt() throws {
@@ -47,10 +48,10 @@ import Testing
         try world.run {
             try await world.queue(invitation, 0..<100)
             try await world.waitUntilAccepted(5)
-            #expect(try await world.sendReceipt(0) < .milliseconds(500))
+            expect(try await world.sendReceipt(0) < .milliseconds(500))
             try await world.waitUntilAccepted(31)
             #expect((Duration.seconds(59)...Duration.seconds(62)).contains(world.time.elapsed))
-            #expect(await world.server.attempts == 31)
+            expect(await world.server.attempts == 31)
         }
     }
 
@@ -61,7 +62,7 @@ import Testing
             try await world.time.sleep(.seconds(2))
             try await world.queue(invitation, 0..<6)
             try await world.time.sleep(.seconds(1))
-            #expect(await world.server.accepted.count == 6)
+            expect(await world.server.accepted.count == 6)
         }
     }
 
@@ -74,7 +75,7 @@ import Testing
                 try await world.queue(invitation, numbers)
                 try await world.time.sleep(.seconds(1))
             }
-            #expect(await world.server.attempts == attempts)
+            expect(await world.server.attempts == attempts)
             await world.server.refuseAll(nil)
             try await world.waitUntilAccepted(10)
         }
@@ -86,10 +87,10 @@ import Testing
             await world.server.refuseAll("554 5.7.1 <ada@example.org>: Relay access denied")
             try await world.queue(invitation, 0..<5)
             try await world.time.sleep(.seconds(1))
-            #expect(await Incidents(world.services).open().map(\.detail) == ["The last response was 554 5.7.1."])
+            expect(await Incidents(world.services).open().map(\.detail) == ["The last response was 554 5.7.1."])
             await world.server.refuseAll(nil)
             try await world.waitUntilAccepted(5)
-            #expect(await Incidents(world.services).open().isEmpty)
+            expect(await Incidents(world.services).open().isEmpty)
         }
     }
 
@@ -99,7 +100,7 @@ import Testing
         world.time.model.level = level
         try await world.queue(invitation, 0..<1)
         let jobs = try await world.services.database.snapshot().entries(under: JobKeys.jobs(at: Home(0)), PageRequest())
-        #expect(try jobs.items.map { try JobPosition($0.key).place.kind } == [kind.rawValue])
+        expect(try jobs.items.map { try JobPosition($0.key).place.kind } == [kind.rawValue])
     }
 
     @Test func aSignInLinkGoesBeforeABacklogOfReceipts() {

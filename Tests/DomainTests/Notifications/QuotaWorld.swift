@@ -1,6 +1,7 @@
 import DomainHarness
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import Domain
@@ -121,5 +122,5 @@ struct QuotaWorld {
         try await database.transact { try await $0.counter(Raffles.failures) }.value
     }
 
-    func verify() async throws { #expect(try await Verification(database).run().breaches == []) }
+    func verify() async throws { expect(try await Verification(database).run().breaches == []) }
 }

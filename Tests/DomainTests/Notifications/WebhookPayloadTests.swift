@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -43,6 +44,6 @@ import Testing
 
         let decoded = try WebhookDispatch(encoded: StoredJob(event).encoded)
         #expect(decoded.type.event == .eventCancelled)
-        #expect(try EventPayload(encoded: decoded.encoded).event == event)
+        expect(try EventPayload(encoded: decoded.encoded).event == event)
     }
 }

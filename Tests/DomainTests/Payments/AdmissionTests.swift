@@ -3,6 +3,7 @@ import DomainHarness
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -55,11 +56,11 @@ struct AdmissionNode {
         )
         async let (first, second) = (a.id(), b.id())
         let id = try #require(try await first)
-        #expect(try await second == id)
-        #expect(try await AdmissionNode(money, live: nil).payments.ledger.owns(id))
-        #expect(try await !a.owns("another"))
-        #expect(try await !a.owns(nil))
-        #expect(try await a.storedMode() == nil)
+        expect(try await second == id)
+        expect(try await AdmissionNode(money, live: nil).payments.ledger.owns(id))
+        expect(try await !a.owns("another"))
+        expect(try await !a.owns(nil))
+        expect(try await a.storedMode() == nil)
     }
 
     @Test func nothingIsStoredBeforeTheUpgrade() async throws {
@@ -67,39 +68,39 @@ struct AdmissionNode {
         let node = AdmissionNode(money, live: world)
         try await node.topUp("tok_declined", key: "a")
         try await AdmissionNode(money, live: nil).topUp(key: "b")
-        #expect(try await node.payments.ledger.id() == nil)
-        #expect(try await node.payments.ledger.adoptEarlierData() == nil)
-        #expect(try await money.services.database.snapshot().get(LedgerIdentity.key.bytes) == nil)
+        expect(try await node.payments.ledger.id() == nil)
+        expect(try await node.payments.ledger.adoptEarlierData() == nil)
+        expect(try await money.services.database.snapshot().get(LedgerIdentity.key.bytes) == nil)
     }
 
     @Test func theBuiltInGatewayCannotCreateMoneyOnALiveCluster() async throws {
         let (live, builtIn) = (AdmissionNode(money, live: world), AdmissionNode(money, live: nil))
-        #expect(await builtIn.payments.ledger.isTestMode)
+        expect(await builtIn.payments.ledger.isTestMode)
         try await live.topUp(key: "a")
         await #expect(throws: GatewayUnavailable.self) { try await builtIn.topUp(key: "b") }
-        #expect(await !builtIn.payments.ledger.isTestMode)
-        #expect(try await money.available() == 1_000)
+        expect(await !builtIn.payments.ledger.isTestMode)
+        expect(try await money.available() == 1_000)
         // The refusal is not recorded under the key, and an earlier request is still replayed.
-        #expect(try await live.topUp(key: "b").status == 201)
-        #expect(try await builtIn.topUp(key: "a").isReplay)
+        expect(try await live.topUp(key: "b").status == 201)
+        expect(try await builtIn.topUp(key: "a").isReplay)
     }
 
     @Test func aLiveGatewayChargesNoCardForALedgerWithTestMoney() async throws {
         try await AdmissionNode(money, live: nil).topUp(key: "a")
         let live = AdmissionNode(money, live: world)
         await #expect(throws: GatewayUnavailable.self) { try await live.topUp(key: "b") }
-        #expect(await live.payments.ledger.isTestMode)
+        expect(await live.payments.ledger.isTestMode)
         #expect(world.with { $0.balance(at: 0) }.isEmpty)
     }
 
     @Test func earlierDataTakesTheGatewaysModeOnlyIfItHasMoney() async throws {
         let live = AdmissionNode(money, live: world).payments.ledger
-        #expect(try await live.adoptEarlierData() == nil)
+        expect(try await live.adoptEarlierData() == nil)
         money.model.level = 2
         try await AdmissionNode(money, live: nil).topUp(key: "a")
         money.model.level = .realMoney
-        #expect(try await live.adoptEarlierData() == .live)
-        #expect(try await AdmissionNode(money, live: nil).payments.ledger.adoptEarlierData() == .live)
+        expect(try await live.adoptEarlierData() == .live)
+        expect(try await AdmissionNode(money, live: nil).payments.ledger.adoptEarlierData() == .live)
     }
 }
 
@@ -110,16 +111,16 @@ struct AdmissionNode {
     @Test func theEleventhCardOfAUserIsRefusedOnEveryNodeUntilTheWindowPasses() async throws {
         let nodes = [AdmissionNode(money, live: world), AdmissionNode(money, live: world)]
         for number in 0..<10 {
-            #expect(try await nodes[number % 2].topUp("tok_declined", key: "\(number)").refusal == "payment-declined")
+            expect(try await nodes[number % 2].topUp("tok_declined", key: "\(number)").refusal == "payment-declined")
             money.model.advance(by: .seconds(10))
         }
         let refusal = await #expect(throws: TooManyDeclines.self) { try await nodes[0].topUp(key: "good") }
         #expect((499...501).contains(refusal?.retryAfterSeconds ?? 0))
-        #expect(try await nodes[0].payments.history(of: TestPlatform.donor, PageRequest()).items.count == 10)
-        #expect(try await nodes[1].topUp("tok_declined", key: "9").isReplay)
-        #expect(try await nodes[1].topUp(by: UserID(8), key: "good").status == 201)
+        expect(try await nodes[0].payments.history(of: TestPlatform.donor, PageRequest()).items.count == 10)
+        expect(try await nodes[1].topUp("tok_declined", key: "9").isReplay)
+        expect(try await nodes[1].topUp(by: UserID(8), key: "good").status == 201)
         money.model.advance(by: .seconds(501))
-        #expect(try await nodes[1].topUp(key: "good").status == 201)
+        expect(try await nodes[1].topUp(key: "good").status == 201)
     }
 
     @Test(arguments: [true, false])
@@ -136,7 +137,7 @@ struct AdmissionNode {
         for user: UInt64 in 1...3 { _ = try await pay("tok_late_declined", by: user, from: "192.0.2.1") }
         money.model.advance(by: .seconds(10))
         try await node.workers.drain()
-        #expect(try await pay("tok_ok", by: 4, from: "192.0.2.2") == 201)
+        expect(try await pay("tok_ok", by: 4, from: "192.0.2.2") == 201)
         #expect((try? await pay("tok_ok", by: 5, from: "192.0.2.1")) == (isKnown ? nil : 201))
     }
 
@@ -170,22 +171,22 @@ struct AdmissionNode {
         }
         money.model.advance(by: .seconds(1))
         try await node.workers.drain()
-        #expect(
+        expect(
             await node.payments.cardTesting.counts.byEvent.map { [$0.event.rawValue, UInt64($0.count)] } == [
                 [event.rawValue, 1]
             ]
         )
-        #expect(try await rows() == 1)
+        expect(try await rows() == 1)
         money.model.advance(by: CardTesting.window)
         try await node.workers.drain()
-        #expect(try await rows() == 0)
-        #expect(try await money.breaches() == [])
+        expect(try await rows() == 0)
+        expect(try await money.breaches() == [])
     }
 
     @Test func theNumberOfEventLabelsIsBounded() async {
         let counts = DeclineCounts()
         for event: UInt64 in 1...200 { await counts.count(for: [EventID(event)], at: Instant(milliseconds: event)) }
-        #expect(await counts.byEvent.map(\.event.rawValue) == Array(151...200))
-        #expect(await counts.total == 200)
+        expect(await counts.byEvent.map(\.event.rawValue) == Array(151...200))
+        expect(await counts.total == 200)
     }
 }

@@ -3,6 +3,7 @@ import DomainHarness
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -167,7 +168,7 @@ extension BooksPlatform {
 
     func payOut(_ amount: Int64, of event: EventID, _ fund: Fund = .gifts) async throws {
         let requested = try await requestPayout(amount, of: event, fund, key: "paid-\(event)-\(fund)")
-        #expect(try await decide(requested, .approve) == "approved")
-        #expect(try await decide(requested, .pay) == "paid")
+        expect(try await decide(requested, .approve) == "approved")
+        expect(try await decide(requested, .pay) == "paid")
     }
 }

@@ -3,6 +3,7 @@ import DomainHarness
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -24,13 +25,13 @@ import Testing
         let intent = try #require(try await payment().intent)
         for _ in 0..<3 {
             try await platform.payments.heard(ofIntent: intent, payment: nil)
-            #expect(try await platform.status(of: given.ids[0]) == .processing)
+            expect(try await platform.status(of: given.ids[0]) == .processing)
             try await platform.pass(6)
         }
         #expect(platform.world.charges().isEmpty)
         try await platform.pass(10)
-        #expect(try await payment().status == .succeeded)
-        #expect(try await payment().confirmation?.number == 2)
+        expect(try await payment().status == .succeeded)
+        expect(try await payment().confirmation?.number == 2)
     }
 
     /// The first request is lost before or after the intent is stored.
@@ -38,12 +39,12 @@ import Testing
     func nothingIsChargedAfterThirtyMinutes(answered: Int) async throws {
         let cause = try await platform.money.cause()
         platform.behaviors.set(Array(repeating: .healthy, count: answered) + [.requestLost])
-        #expect(try await platform.give([(cause, 500)], key: "g").status == 202)
+        expect(try await platform.give([(cause, 500)], key: "g").status == 202)
         platform.model.advance(by: .seconds(30 * 60))
         try await platform.pass(2)
-        #expect(try await payment().cause == .timedOut)
+        expect(try await payment().cause == .timedOut)
         #expect(platform.world.charges().isEmpty)
-        #expect(try await platform.breaches() == [])
+        expect(try await platform.breaches() == [])
     }
 
     @Test func aChargeWhoseResponseWasLostStaysProcessingWhileTheKeyIsRefused() async throws {
@@ -53,10 +54,10 @@ import Testing
         platform.world.expireKey()
         platform.model.advance(by: .seconds(3_600))
         try await platform.pass(2)
-        #expect(try await payment().status == .processing)
+        expect(try await payment().status == .processing)
         platform.world.renewKey()
         try await platform.pass(40)
-        #expect(try await platform.raised(by: cause) == 500)
+        expect(try await platform.raised(by: cause) == 500)
     }
 
     @Test func aKeyThatIsRefusedAtTheOnlyConfirmationEndsThePayment() async throws {
@@ -64,7 +65,7 @@ import Testing
         platform.behaviors.set([.healthy, Self.refusedKey])
         await #expect(throws: GatewayUnavailable.self) { try await platform.give([(cause, 500)], key: "g") }
         try await platform.pass(30)
-        #expect(try await payment().cause == .unavailable)
+        expect(try await payment().cause == .unavailable)
         #expect(platform.world.charges().isEmpty)
     }
 
@@ -73,8 +74,8 @@ import Testing
         platform.behaviors.set([.healthy, .requestLost, .healthy, Self.refusedKey])
         try await platform.give([(cause, 500)], key: "g")
         platform.model.advance(by: .seconds(21))
-        #expect(try await platform.payments.refresh(payment()).status == .processing)
-        #expect(try await payment().confirmation?.number == 2)
+        expect(try await platform.payments.refresh(payment()).status == .processing)
+        expect(try await payment().confirmation?.number == 2)
     }
 
     /// The limit applies in the account's currency, so only the gateway knows it exactly.
@@ -83,7 +84,7 @@ import Testing
         platform.behaviors.set([.refusing(GatewayError(.amountTooSmall, "Amount must convert to at least 50 cents."))])
         let error = await #expect(throws: DomainError.self) { try await platform.give([(cause, 55)], key: "g") }
         #expect(error?.faults.map(\.code) == ["unsupported-amount"])
-        #expect(try await platform.breaches() == [])
+        expect(try await platform.breaches() == [])
     }
 
     @Test func aSessionWhoseResponseWasLostIsNeverShown() async throws {
@@ -117,6 +118,6 @@ import Testing
             if await monitor.admitPoll(by: .client, at: now.advanced(by: .seconds(1))) { admitted += 1 }
         }
         #expect(admitted == 110)
-        #expect(await monitor.admitPoll(by: .job, at: now))
+        expect(await monitor.admitPoll(by: .job, at: now))
     }
 }

@@ -3,6 +3,7 @@ import DomainHarness
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -24,21 +25,21 @@ import Testing
     }
 
     private func expectSettled(_ cause: EventID, at funds: Int64, wallet: Int64 = 0) async throws {
-        #expect(try await platform.funds(of: cause) == funds)
-        #expect(try await platform.wallet() == wallet)
-        #expect(try await platform.balance(of: .suspense) == 0)
-        #expect(try await platform.breaches() == [])
+        expect(try await platform.funds(of: cause) == funds)
+        expect(try await platform.wallet() == wallet)
+        expect(try await platform.balance(of: .suspense) == 0)
+        expect(try await platform.breaches() == [])
     }
 
     @Test func aDashboardRefundLeavesNothingToPayOut() async throws {
         let (cause, _) = try await gift()
         let id = try await platform.refundInDashboard()
         let found = try #require(try await platform.gatewayRefunds().first)
-        #expect(try await !platform.refunds.isBooked(found, of: platform.lastPayment()))
+        expect(try await !platform.refunds.isBooked(found, of: platform.lastPayment()))
         try await platform.hear(id)
-        #expect(try await platform.refunds.isBooked(found, of: platform.lastPayment()))
-        #expect(try await platform.requestPayout(1, of: cause, key: "p").refusal == "insufficient-funds")
-        #expect(try await platform.raised(by: cause) == 0)
+        expect(try await platform.refunds.isBooked(found, of: platform.lastPayment()))
+        expect(try await platform.requestPayout(1, of: cause, key: "p").refusal == "insufficient-funds")
+        expect(try await platform.raised(by: cause) == 0)
         try await expectSettled(cause, at: 0)
     }
 
@@ -69,10 +70,10 @@ import Testing
         let id = try await platform.refundInDashboard()
         try await platform.refund(donation, key: "r")
         try await platform.runJobs()
-        #expect(try await platform.wallet() == 0)
+        expect(try await platform.wallet() == 0)
         try await platform.hear(id)
-        #expect(try await platform.balance(of: cause).gifts.refunded == 10_000)
-        #expect(try await refundedToCard() == 10_000)
+        expect(try await platform.balance(of: cause).gifts.refunded == 10_000)
+        expect(try await refundedToCard() == 10_000)
         try await expectSettled(cause, at: 0)
     }
 
@@ -82,19 +83,19 @@ import Testing
         try await platform.refund(donation, key: "r")
         try await platform.hear(id)
         try await platform.pass(2)
-        #expect(try await refundedToCard() == 10_000)
+        expect(try await refundedToCard() == 10_000)
         try await expectSettled(cause, at: 0)
     }
 
     @Test(arguments: [true, false])
     func aPendingRefundThatADisputeOvertakesIsChargedBackOnly(isDisputeHeardFirst: Bool) async throws {
         let (cause, donation) = try await gift(from: "tok_refund_late")
-        #expect(try await platform.refund(donation, key: "r").status == 202)
+        expect(try await platform.refund(donation, key: "r").status == 202)
         let dispute = try await platform.dispute(10_000)
         let refund = try #require(try await platform.gatewayRefunds().first?.id)
         for id in isDisputeHeardFirst ? [dispute, refund] : [refund, dispute] {
             try await platform.hear(id)
-            #expect(try await platform.wallet() <= 0)
+            expect(try await platform.wallet() <= 0)
         }
         platform.world.lose(dispute: dispute)
         try await platform.hear(dispute)
@@ -106,11 +107,11 @@ import Testing
         let dispute = try await platform.dispute()
         try await platform.refund(donation, key: "r")
         try await platform.hear(dispute)
-        #expect(try await refundedToCard() == 0)
+        expect(try await refundedToCard() == 0)
         platform.world.win(dispute: dispute)
         try await platform.hear(dispute)
         try await platform.pass(2)
-        #expect(try await refundedToCard() == 10_000)
+        expect(try await refundedToCard() == 10_000)
         try await expectSettled(cause, at: 0)
     }
 
@@ -119,7 +120,7 @@ import Testing
         let dispute = try await platform.dispute(4_000)
         try await platform.refund(donation, key: "r")
         try await platform.hear(dispute)
-        #expect(try await platform.wallet() == 0)
+        expect(try await platform.wallet() == 0)
         platform.world.lose(dispute: dispute)
         try await platform.hear(dispute)
         try await expectSettled(cause, at: 0, wallet: 6_000)
@@ -141,7 +142,7 @@ import Testing
         let (cause, _) = try await gift()
         try await platform.payOut(8_000, of: cause)
         try await platform.hear(platform.refundInDashboard())
-        #expect(try await platform.listedDebts() == [.event(cause): 8_000])
+        expect(try await platform.listedDebts() == [.event(cause): 8_000])
         try await expectSettled(cause, at: -8_000)
     }
 
@@ -150,7 +151,7 @@ import Testing
         try await platform.take(1_000, key: "t")
         try await platform.money.give([(cause, 300)], key: "g")
         try await platform.hear(platform.refundInDashboard())
-        #expect(
+        expect(
             try await platform.decide(platform.requestPayout(300, of: cause, key: "p"), .approve) == "override-needed"
         )
         try await expectSettled(cause, at: 0, wallet: -300)
@@ -167,11 +168,11 @@ import Testing
     @Test func aRefusedKeyDelaysARefundInsteadOfRedirectingIt() async throws {
         let (cause, donation) = try await gift()
         platform.world.expireKey()
-        #expect(try await platform.refund(donation, key: "r").status == 202)
+        expect(try await platform.refund(donation, key: "r").status == 202)
         try await platform.pass(10)
         platform.world.renewKey()
         try await platform.pass(30)
-        #expect(try await refundedToCard() == 10_000)
+        expect(try await refundedToCard() == 10_000)
         try await expectSettled(cause, at: 0)
     }
 
@@ -180,8 +181,8 @@ import Testing
         let (cause, donation) = try await gift()
         let id = try await platform.refundInDashboard()
         try await platform.hear(id)
-        #expect(try await platform.refund(donation, key: "r").status == 202)
-        #expect(try await platform.wallet() == 0)
+        expect(try await platform.refund(donation, key: "r").status == 202)
+        expect(try await platform.wallet() == 0)
         platform.model.level = .realMoney
         try await platform.hear(id)
         try await platform.pass(10)
@@ -210,7 +211,7 @@ import Testing
         var found = try #require(try await platform.gatewayRefunds().first)
         found.isCanceled = true
         for report in [found, stale] { try await platform.refunds.book(report, of: platform.lastPayment()) }
-        #expect(try await platform.refunds.isBooked(found, of: platform.lastPayment()))
+        expect(try await platform.refunds.isBooked(found, of: platform.lastPayment()))
         try await expectSettled(cause, at: 10_000)
     }
 }

@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import KVStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import DomainPayments
@@ -29,7 +30,7 @@ import Testing
         platform.behaviors.set([.healthy, .healthy, .healthy, .responseLost])
         try await platform.give([(platform.money.cause(), 500)], key: "g")
         try await platform.pass(10)
-        #expect(try await platform.lastPayment().cause?.isAboutCard == false)
+        expect(try await platform.lastPayment().cause?.isAboutCard == false)
     }
 
     @Test(arguments: [(nil, .unavailable), ("resource_missing", .rejected)] as [(String?, DeclineCause)])
@@ -39,8 +40,8 @@ import Testing
         order.keptCard = KeptCard(method: "pm_1", customer: "cus_1")
         let payment = try await platform.payments.prepare(order)
         platform.behaviors.set([.healthy, .refusing(GatewayError(status: 400, code: code, message: "No."))])
-        #expect(await platform.payments.advanceCharge(of: payment, timeout: .seconds(5)).cause == cause)
-        #expect(await platform.payments.incidents.open().map(\.name) == (code == nil ? ["renewal-refused"] : []))
+        expect(await platform.payments.advanceCharge(of: payment, timeout: .seconds(5)).cause == cause)
+        expect(await platform.payments.incidents.open().map(\.name) == (code == nil ? ["renewal-refused"] : []))
     }
 
     @Test(arguments: [false, true]) func anOpenPageIsPolledLessWhileCallbacksArrive(arrive: Bool) async throws {
@@ -57,6 +58,6 @@ import Testing
         // Its own callback is lost.
         platform.world.pay(session: try #require(platform.world.sessions().first).id)
         try await platform.pass(25)
-        #expect(try await platform.lastPayment().status == .succeeded)
+        expect(try await platform.lastPayment().status == .succeeded)
     }
 }

@@ -4,6 +4,7 @@ import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -55,12 +56,12 @@ import Testing
         try await node.pass(25)
         try pay(payment)
         try await node.callBack()
-        #expect(try await read(payment, as: .returnPage).fee == 5)
+        expect(try await read(payment, as: .returnPage).fee == 5)
         node.model.advance(by: .seconds(120))
         try await node.pass(1)
         #expect(world.calls == [.checkout, .settlement])
         #expect(node.model.commits - before == 3)
-        #expect(try await node.breaches() == [])
+        expect(try await node.breaches() == [])
     }
 
     @Test func theIntentsCallbackIsDroppedOnEveryNode() async throws {
@@ -83,7 +84,7 @@ import Testing
         try await node.pass(1)
         #expect(world.calls.count == 2)
         try await node.pass(15)
-        #expect(try await stored(payment).nextAction != nil && world.sessions().count == 1)
+        expect(try await stored(payment).nextAction != nil && world.sessions().count == 1)
     }
 
     @Test func aSlowNodeDoesNotRepeatACreationWhoseClaimExpires() async throws {
@@ -104,7 +105,7 @@ import Testing
             _ = try await read(payment, as: .forwardingPage)
         }
         #expect(hasStalled.withLockedValue { $0 })
-        #expect(try await stored(payment).nextAction != nil && world.sessions().count == 1)
+        expect(try await stored(payment).nextAction != nil && world.sessions().count == 1)
     }
 
     @Test func aSessionWhoseCommitFailedIsStoredByTheNextReader() async throws {
@@ -114,7 +115,7 @@ import Testing
         let unstored = await node.payments.advanceCharge(of: payment, timeout: .seconds(3))
         node.model.advance(by: .seconds(60))
         try await read(payment, as: .forwardingPage)
-        #expect(try await stored(payment).checkout?.session == unstored.session)
+        expect(try await stored(payment).checkout?.session == unstored.session)
         #expect(unstored.opensSession && world.sessions().count == 1)
     }
 
@@ -135,7 +136,7 @@ import Testing
         async let joined = read(payment, as: .client)
         while await reads.waiting(for: payment.id) == 0, world.calls.count == 1 { await Task.yield() }
         _ = try await reads.ending(payment.id) { try await node.payments.refresh(payment) }
-        #expect(try await joined.status == .succeeded)
+        expect(try await joined.status == .succeeded)
         #expect(world.calls.count == 2)
     }
 
@@ -148,7 +149,7 @@ import Testing
         // The earlier read has found the session open.
         try await reads.ending(payment.id) {}
         try await heard
-        #expect(try await stored(payment).status == .succeeded)
+        expect(try await stored(payment).status == .succeeded)
     }
 
     @Test func theReturnPageLearnsOfACallbackOnAnotherNode() async throws {
@@ -160,7 +161,7 @@ import Testing
             try await node.payments.payment(payment.id, of: payment.payer, from: snapshot)
         }
         try await otherNode().callBack()
-        #expect(try await shown.status == .succeeded)
+        expect(try await shown.status == .succeeded)
         #expect(world.calls == [.checkout, .settlement])
     }
 
@@ -173,7 +174,7 @@ import Testing
             node.model.advance(by: .milliseconds(100))
             try await Task.sleep(for: .milliseconds(1))
         }
-        #expect(try await shown.status == .succeeded)
+        expect(try await shown.status == .succeeded)
     }
 
     @Test func aLostCallbackIsMadeUpForByOnePoll() async throws {
@@ -182,7 +183,7 @@ import Testing
         try pay(payment)
         node.model.advance(by: PaymentJob.relaxedPollDelay)
         try await node.pass(1)
-        #expect(try await stored(payment).status == .succeeded)
+        expect(try await stored(payment).status == .succeeded)
         #expect(world.calls == [.checkout, .poll])
     }
 
@@ -198,7 +199,7 @@ import Testing
             while await reads.waiting(for: payment.id) == 0 { await Task.yield() }
             try await reads.ending(payment.id) {}
         }
-        #expect(try await seen)
+        expect(try await seen)
         #expect(world.calls.count == (joins ? 1 : 2))
     }
 
@@ -219,28 +220,28 @@ import Testing
         for opened in 1...5 {
             for payment in payments.reversed() { try await read(payment, as: .forwardingPage, on: other) }
             #expect(world.calls.count == opened)
-            #expect(try await stored(payments[opened - 1]).nextAction != nil)
+            expect(try await stored(payments[opened - 1]).nextAction != nil)
             node.model.advance(by: .seconds(2))
         }
         for payment in payments { try pay(await stored(payment)) }
         try await other.callBack()
         #expect(world.calls.count == 10 && world.charges().count == 5)
-        #expect(try await node.breaches() == [])
+        expect(try await node.breaches() == [])
     }
 
     @Test func theJobTakesATurnThatItsPayerMisses() async throws {
         world.callInterval = .milliseconds(800)
         _ = try await checkout(100)
         let (waiting, leaving) = (try await checkout(101), try await checkout(102))
-        #expect(try await node.payments.cancel(leaving.id, by: leaving.payer).status == .declined)
+        expect(try await node.payments.cancel(leaving.id, by: leaving.payer).status == .declined)
         try await node.pass(15)
-        #expect(try await stored(waiting).nextAction != nil && world.sessions().count == 2)
+        expect(try await stored(waiting).nextAction != nil && world.sessions().count == 2)
     }
 
     @Test func noTurnIsStoredBeforeTheUpgrade() async throws {
         node.model.level = .realMoney
         world.callInterval = .seconds(1)
-        for user: UInt64 in 100..<103 { #expect(try await checkout(user).nextAction != nil) }
+        for user: UInt64 in 100..<103 { expect(try await checkout(user).nextAction != nil) }
     }
 
     @Test(arguments: [0, 8]) func aHallThatPaysMayHaveMoreDeclines(paid: UInt64) async throws {

@@ -1,5 +1,6 @@
 import Domain
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -19,7 +20,7 @@ import Testing
             try await platform.decide(platform.requestPayout(1, of: event, .sales, key: "\(number)"), .reject)
         }
         try await platform.bring(event, to: .cancelled)
-        #expect(try await platform.payout(oldest).isVoided)
+        expect(try await platform.payout(oldest).isVoided)
     }
 
     @Test func aChargebackVoidsAnAssociatesOpenPayoutThatHas50NewerOnes() async throws {
@@ -41,7 +42,7 @@ import Testing
             try txn.add(-500, to: balance)
             try await Payouts.voidUncovered(ofAssociate: associate, usd, in: txn)
         }
-        #expect(try await platform.payout(oldest).isVoided)
+        expect(try await platform.payout(oldest).isVoided)
     }
 
     @Test(arguments: [1, 500, 501])

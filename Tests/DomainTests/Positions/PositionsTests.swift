@@ -3,6 +3,7 @@ import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
 import Raft
+import TestAssertions
 import Testing
 
 @testable import DomainPositions
@@ -32,7 +33,7 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
 
     @Test func coordinatesAreBoundedRoundedAndPacked() throws {
         #expect(GeoPoint(latitude: 90.000001, longitude: 0) == nil && GeoPoint(latitude: 0, longitude: .nan) == nil)
-        #expect(try point(-0.0000014, 8.54169951).description == "-0.000001, 8.5417")
+        expect(try point(-0.0000014, 8.54169951).description == "-0.000001, 8.5417")
         for corner in try [point(-90, -180), point(90, 180), point(0, 0)] {
             #expect(corner.packed != 0 && GeoPoint(packed: corner.packed) == corner)
         }
@@ -60,12 +61,12 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
 
     @Test func theNewestPositionCountsFor120Seconds() throws {
         try report(1, ago: 20)
-        #expect(try report(2, ago: 30) == .ignored && report(3, ago: 20) == .applied)
+        expect(try report(2, ago: 30) == .ignored && report(3, ago: 20) == .applied)
         backend.advance(by: .seconds(100))
         #expect(first.position(of: ada)?.point.latitude == 3)
         #expect(first.position(of: ada)?.ageSeconds(at: first.now) == 120)
         backend.advance(by: .seconds(1))
-        #expect(try first.position(of: ada) == nil && Array(first.nearest(to: point(3, 8), withinMeters: 9)).isEmpty)
+        expect(try first.position(of: ada) == nil && Array(first.nearest(to: point(3, 8), withinMeters: 9)).isEmpty)
         first.removeExpired()
         #expect(first.counts == (0, 0) && backend.contents.isEmpty)
     }
@@ -85,9 +86,9 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         func report(_ user: UInt64) throws -> Positions.Outcome {
             try small.report(point(1, 1), accuracyMeters: 1, at: small.now, of: UserID(user))
         }
-        #expect(try [report(1), report(2), report(1)] == [.applied, .full, .applied])
+        expect(try [report(1), report(2), report(1)] == [.applied, .full, .applied])
         backend.advance(by: .seconds(121))
-        #expect(try report(2) == .applied)
+        expect(try report(2) == .applied)
     }
 
     @Test func observersHearLocalAndReplicatedPositions() async throws {
@@ -98,7 +99,7 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         var changes = first.changes().makeAsyncIterator()
         try report(1)
         try report(2, of: 2)
-        #expect(await changes.next() != nil)
+        expect(await changes.next() != nil)
         let message = try #require(first.takeMessage(for: 2))
         #expect(second.merge(message) && second.merge(message))
         observation.cancel()
@@ -127,8 +128,8 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         #expect(second.merge(delayed))
         first.erase(ada)
         #expect(second.merge(try #require(first.takeMessage(for: 2))) && second.merge(delayed))
-        #expect(try second.position(of: ada) == nil && Array(second.nearest(to: point(1, 8), withinMeters: 9)).isEmpty)
-        #expect(try report(1) == .ignored)
+        expect(try second.position(of: ada) == nil && Array(second.nearest(to: point(1, 8), withinMeters: 9)).isEmpty)
+        expect(try report(1) == .ignored)
     }
 
     @Test func damagedMessagesAreRefusedOrDecodeExactly() throws {

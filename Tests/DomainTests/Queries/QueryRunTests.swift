@@ -5,6 +5,7 @@ import ModelStore
 import NIOConcurrencyHelpers
 import PaymentSandbox
 import Raft
+import TestAssertions
 import Testing
 
 @testable import DomainQueries
@@ -56,8 +57,8 @@ import Testing
             #expect(rows == (try await world.batches(text, in: before).flatMap(\.rows)), "\(text)")
             #expect(!rows.joined().contains { $0 == .text("Secret") || $0 == .text(other.description) }, "\(text)")
         }
-        #expect(try await world.lines("select amount, returned from gifts where amount = 40") == ["0.40|0.05"])
-        #expect(try await world.lines("select amount from refunds where amount != 33 and event = 'Well'") == ["0.05"])
+        expect(try await world.lines("select amount, returned from gifts where amount = 40") == ["0.40|0.05"])
+        expect(try await world.lines("select amount from refunds where amount != 33 and event = 'Well'") == ["0.05"])
         await #expect(throws: DomainError.forbidden) {
             try await world.queries.run("select id from gifts", world.scope, by: world.stranger)
         }
@@ -128,16 +129,16 @@ import Testing
                 return error.rawValue
             }
         }
-        #expect(try await outcome("select id from gifts", rows: 5, groups: 1) == "5")
-        #expect(try await outcome("select id from gifts", rows: 4, groups: 9) == "too-many-rows")
-        #expect(try await outcome("select id from gifts limit 4", rows: 4, groups: 1) == "4")
-        #expect(try await outcome("select id from gifts order by id", rows: 4, groups: 5) == "too-many-rows")
-        #expect(try await outcome("select id from gifts order by id limit 1", rows: 4, groups: 5) == "1")
-        #expect(try await outcome("select id from gifts order by id limit 1", rows: 4, groups: 4) == "too-many-groups")
-        #expect(try await outcome("select id from gifts group by id", rows: 5, groups: 4) == "too-many-groups")
-        #expect(try await outcome("select count(*) from gifts", rows: 1, groups: 1) == "1")
-        #expect(try await outcome("select count(distinct id) from gifts", rows: 1, groups: 4) == "too-many-groups")
-        #expect(try await outcome("select amount * \(Int64.max) from gifts", rows: 5, groups: 1) == "sum-too-large")
+        expect(try await outcome("select id from gifts", rows: 5, groups: 1) == "5")
+        expect(try await outcome("select id from gifts", rows: 4, groups: 9) == "too-many-rows")
+        expect(try await outcome("select id from gifts limit 4", rows: 4, groups: 1) == "4")
+        expect(try await outcome("select id from gifts order by id", rows: 4, groups: 5) == "too-many-rows")
+        expect(try await outcome("select id from gifts order by id limit 1", rows: 4, groups: 5) == "1")
+        expect(try await outcome("select id from gifts order by id limit 1", rows: 4, groups: 4) == "too-many-groups")
+        expect(try await outcome("select id from gifts group by id", rows: 5, groups: 4) == "too-many-groups")
+        expect(try await outcome("select count(*) from gifts", rows: 1, groups: 1) == "1")
+        expect(try await outcome("select count(distinct id) from gifts", rows: 1, groups: 4) == "too-many-groups")
+        expect(try await outcome("select amount * \(Int64.max) from gifts", rows: 5, groups: 1) == "sum-too-large")
     }
 
     @Test func aSlowQueryFails() async throws {
@@ -160,7 +161,7 @@ import Testing
         await #expect(throws: TransactionError.overloaded) { try await world.rows("select id from gifts") }
         try world.queries.admission.enter(world.stranger)
         world.queries.admission.leave(world.owner)
-        for _ in 0..<2 { #expect(try await world.lines("select count(*) from gifts") == ["0"]) }
+        for _ in 0..<2 { expect(try await world.lines("select count(*) from gifts") == ["0"]) }
     }
 
     @Test func aSumBeyond64BitsFails() throws {

@@ -4,6 +4,7 @@ import Foundation
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 /// Compares results with SQLite's. `QUERY_SEEDS` sets the number of queries for each time zone.
@@ -19,7 +20,7 @@ import Testing
     @Test func randomQueriesOverAYearEqualSQLite() async throws {
         let world = try await QueryWorld()
         try await Self.fillAYear(of: world)
-        #expect(try await world.lines("select count(distinct month(at)) from gifts") == ["14"])
+        expect(try await world.lines("select count(distinct month(at)) from gifts") == ["14"])
         var withRows: [String] = []
         for zone in ["Europe/Berlin", "Pacific/Honolulu", "Australia/Lord_Howe"] {
             let scope = QueryScope(organization: .personal(world.owner), timeZone: zone)

@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainAccounts
@@ -18,15 +19,15 @@ import Testing
         for number in [0, 60] { try await world.take(.claim, in: all[number]) }
         let unassigned = (2..<120).filter { $0 != 60 }.map { "\($0)" }
         for _ in 0..<2 {
-            #expect(try await world.list { $0.order = .deadline } == ["60"] + unassigned + ["0"])
-            #expect(try await world.list { ($0.order, $0.assignee) = (.deadline, .some(nil)) } == unassigned)
-            #expect(try await world.list { ($0.order, $0.assignee) = (.deadline, world.gil.user) } == ["60", "0"])
-            #expect(try await world.list { ($0.order, $0.priority) = (.deadline, .low) } == ["0"])
+            expect(try await world.list { $0.order = .deadline } == ["60"] + unassigned + ["0"])
+            expect(try await world.list { ($0.order, $0.assignee) = (.deadline, .some(nil)) } == unassigned)
+            expect(try await world.list { ($0.order, $0.assignee) = (.deadline, world.gil.user) } == ["60", "0"])
+            expect(try await world.list { ($0.order, $0.priority) = (.deadline, .low) } == ["0"])
             try await world.backfill()
         }
-        #expect(try await world.list(as: world.jo) { $0.order = .deadline } == ["60"] + unassigned + ["0"])
-        #expect(try await world.list { _ in } == all.reversed().map(\.subject))
-        #expect(try await world.breaches() == [])
+        expect(try await world.list(as: world.jo) { $0.order = .deadline } == ["60"] + unassigned + ["0"])
+        expect(try await world.list { _ in } == all.reversed().map(\.subject))
+        expect(try await world.breaches() == [])
     }
 
     @Test func tenTimesTheCasesCostTheSameReads() async throws {
@@ -53,7 +54,7 @@ import Testing
             let membership = Membership(organization: id, user: world.jo.user, role: role, since: .latest)
             world.model.damage(DomainKey.memberships(world.jo.user).appending(id).bytes, .bytes(membership.encoded))
         }
-        #expect(
+        expect(
             try await world.database.snapshot().supportOrganizations(of: world.jo.user) == [OrganizationID(1_001_001)]
         )
     }

@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @Suite struct BackfillTests {
@@ -12,7 +13,7 @@ import Testing
         try await store.add([Parcel(1, shelf: 1, label: "box")])
         try await store.backfills.complete()
         #expect(store.model.contents.map(\.key) == [Parcel.key(1).bytes])
-        #expect(try await store.backfills.statuses().map(\.state) == [.disabled, .disabled])
+        expect(try await store.backfills.statuses().map(\.state) == [.disabled, .disabled])
     }
 
     @Test func anotherNodeContinuesAtTheStoredCursor() async throws {
@@ -22,10 +23,10 @@ import Testing
             var fresh = store.backfills
             _ = try await fresh.step()
             percents.append(try await fresh.statuses()[0].percent)
-            #expect(try await store.breaches() == [])
+            expect(try await store.breaches() == [])
         }
         #expect(percents.count > 3 && percents == Set(percents).sorted() && percents.last == 100)
-        #expect(try await store.ids(onShelf: 1) == Array(1...450))
+        expect(try await store.ids(onShelf: 1) == Array(1...450))
     }
 
     @Test func aWriterThatSawNoStateRunsAgain() async throws {
@@ -36,14 +37,14 @@ import Testing
             try await store.backfills.complete()
         }
         #expect(attempts == 2)
-        #expect(try await store.ids(onShelf: 1) == [1])
+        expect(try await store.ids(onShelf: 1) == [1])
     }
 
     @Test func aWriterThatLearnsOfTheLevelLateKeepsTheIndex() async throws {
         try await store.backfills.complete()
         store.model.level = 3
         try await store.add([Parcel(1, shelf: 1)])
-        #expect(try await store.ids(onShelf: 1) == [1])
+        expect(try await store.ids(onShelf: 1) == [1])
     }
 
     @Test func aNodeReadsTheStateOnlyUntilItHasSeenIt() async throws {
@@ -79,18 +80,18 @@ import Testing
             holder: 1,
             tasks: [backfills]
         )
-        #expect(await maintenance.round().map { ($0 as? BackfillError)?.name } == ["failing"])
-        #expect(try await backfills.statuses().map(\.state) == [.writeOnly, .readable, .readable])
+        expect(await maintenance.round().map { ($0 as? BackfillError)?.name } == ["failing"])
+        expect(try await backfills.statuses().map(\.state) == [.writeOnly, .readable, .readable])
     }
 
     @Test func anErrorIsReportedUntilItsCauseIsGone() async throws {
         store.model.damage(Parcel.key(1).bytes, .bytes([9]))
         let services = Services(database: store.database, ids: CountingIDs())
         var maintenance = Maintenance(services, holder: 1, tasks: [store.backfills])
-        #expect(await maintenance.round().map { ($0 as? BackfillError)?.name } == ["parcel-shelves"])
-        #expect(try await store.backfills.statuses().allSatisfy { $0.state == .writeOnly && $0.lastError != nil })
+        expect(await maintenance.round().map { ($0 as? BackfillError)?.name } == ["parcel-shelves"])
+        expect(try await store.backfills.statuses().allSatisfy { $0.state == .writeOnly && $0.lastError != nil })
         store.model.damage(Parcel.key(1).bytes, .bytes(Parcel(1, shelf: 1).encoded))
-        #expect(await maintenance.round().isEmpty)
-        #expect(try await store.backfills.statuses().allSatisfy { $0.state == .readable && $0.lastError == nil })
+        expect(await maintenance.round().isEmpty)
+        expect(try await store.backfills.statuses().allSatisfy { $0.state == .readable && $0.lastError == nil })
     }
 }

@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainTickets
@@ -16,12 +17,12 @@ import Testing
             }
         }
         let snapshot = try await database.snapshot()
-        for text in stored { #expect(try await snapshot.promoCode(text, of: event)?.code == text) }
-        #expect(try await snapshot.promoCode("CAFES", of: event)?.code == "cafés")
-        #expect(try await snapshot.promoCode("φίλος", of: event)?.code == "ΦΙΛΟΣ")
+        for text in stored { expect(try await snapshot.promoCode(text, of: event)?.code == text) }
+        expect(try await snapshot.promoCode("CAFES", of: event)?.code == "cafés")
+        expect(try await snapshot.promoCode("φίλος", of: event)?.code == "ΦΙΛΟΣ")
         for text in ["caf", "mass", "φιλο", "\u{200B}"] {
-            #expect(try await snapshot.promoCode(text, of: event) == nil)
+            expect(try await snapshot.promoCode(text, of: event) == nil)
         }
-        #expect(try await snapshot.promoCode("cafes", of: EventID(6)) == nil)
+        expect(try await snapshot.promoCode("cafes", of: EventID(6)) == nil)
     }
 }

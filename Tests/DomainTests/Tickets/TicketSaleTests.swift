@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -19,19 +20,19 @@ import Testing
         )
         try await platform.fund()
         let reserved = try await platform.reserve([(adult, 2), (child, 1)], at: event, key: "a")
-        #expect(try await platform.status(of: reserved) == .held && reserved.codes.isEmpty)
+        expect(try await platform.status(of: reserved) == .held && reserved.codes.isEmpty)
         let held = try await platform.tickets.types.availability(of: event)
         #expect(held.capacity.held == 3 && held.capacity.available == 7 && held.capacity.sold == 0)
         let paid = try await platform.pay(reserved, key: "a")
         #expect(paid.status == 200 && paid.codes.count == 3)
-        #expect(try await platform.available() == 100_000 - 2_900)
+        expect(try await platform.available() == 100_000 - 2_900)
         let sold = try await platform.tickets.types.availability(of: event)
         #expect(sold.capacity.sold == 3 && sold.capacity.held == 0 && sold.capacity.available == 7)
         #expect(sold.types.map(\.places.sold) == [2, 1] && sold.types.map(\.places.available) == [7, 3])
         let own = try await platform.tickets.holders.list(of: buyer, PageRequest()).items
         #expect(Set(own.compactMap(\.code)) == Set(paid.codes))
         #expect(own.map(\.ticket.price.amount).sorted() == [500, 1_200, 1_200])
-        #expect(try await platform.breaches() == [])
+        expect(try await platform.breaches() == [])
     }
 
     @Test func twoHundredBuyersGetFiftyPlacesAndNoMore() async throws {
@@ -50,17 +51,17 @@ import Testing
             return try await group.reduce(into: [String: Int]()) { $0[$1, default: 0] += 1 }
         }
         #expect(outcomes == ["paid": 50, "sold-out": 150])
-        #expect(try await platform.tickets.types.availability(of: event).capacity.available == 0)
-        #expect(try await platform.breaches() == [])
+        expect(try await platform.tickets.types.availability(of: event).capacity.available == 0)
+        expect(try await platform.breaches() == [])
     }
 
     @Test func allItemsAreHeldOrNone() async throws {
         let event = try await platform.event()
         let (many, few) = (try await platform.type(of: event), try await platform.type(of: event, quantity: 1))
-        #expect(try await platform.reserve([(many, 2), (few, 2)], at: event, key: "a").refusal == "sold-out")
+        expect(try await platform.reserve([(many, 2), (few, 2)], at: event, key: "a").refusal == "sold-out")
         let left = try await platform.tickets.types.availability(of: event)
         #expect(left.types.map(\.places.available) == [nil, 1] && left.capacity.size == nil)
-        #expect(try await platform.breaches() == [])
+        expect(try await platform.breaches() == [])
     }
 
     @Test func duplicateRequestsHoldPlacesOnce() async throws {
@@ -71,22 +72,22 @@ import Testing
             return try await group.reduce(into: [IdempotentResult]()) { $0.append($1) }
         }
         #expect(Set(concluded.map(\.conclusion)).count == 1 && concluded.filter { !$0.isReplay }.count == 1)
-        #expect(try await platform.tickets.types.availability(of: event).capacity.held == 3)
-        #expect(try await platform.reserve([(type, 97)], at: event, by: UserID(8), key: "b").refusal == "limit-reached")
+        expect(try await platform.tickets.types.availability(of: event).capacity.held == 3)
+        expect(try await platform.reserve([(type, 97)], at: event, by: UserID(8), key: "b").refusal == "limit-reached")
     }
 
     /// A node caches an event's ticket types, but never refuses on the cache alone.
     @Test func ticketTypeChangesApplyImmediately() async throws {
         let event = try await platform.event()
         let first = try await platform.type(of: event)
-        #expect(try await platform.reserve([(first, 1)], at: event, key: "a").status == 201)
+        expect(try await platform.reserve([(first, 1)], at: event, key: "a").status == 201)
         let second = try await platform.type(of: event) { $0.saleStarts = .latest }
-        #expect(try await platform.reserve([(second, 1)], at: event, key: "b").refusal == "not-on-sale")
+        expect(try await platform.reserve([(second, 1)], at: event, key: "b").refusal == "not-on-sale")
         try await platform.change(second, of: event) { $0.saleStarts = nil }
-        #expect(try await platform.reserve([(second, 1)], at: event, key: "c").status == 201)
-        #expect(try await platform.reserve([(second, 10)], at: event, key: "d").refusal == "limit-reached")
+        expect(try await platform.reserve([(second, 1)], at: event, key: "c").status == 201)
+        expect(try await platform.reserve([(second, 10)], at: event, key: "d").refusal == "limit-reached")
         try await platform.change(second, of: event) { $0.placesPerUser = 11 }
-        #expect(try await platform.reserve([(second, 10)], at: event, key: "e").status == 201)
+        expect(try await platform.reserve([(second, 10)], at: event, key: "e").status == 201)
     }
 
     // MARK: Hold expiry
@@ -97,14 +98,14 @@ import Testing
         try await platform.fund()
         let reserved = try await platform.reserve([(type, 2)], at: event, key: "a") { $0.holdSeconds = 60 }
         try await platform.pass(.seconds(58))
-        #expect(try await platform.reserve([(type, 1)], at: event, by: UserID(8), key: "b").refusal == "sold-out")
+        expect(try await platform.reserve([(type, 1)], at: event, by: UserID(8), key: "b").refusal == "sold-out")
         try await platform.pass(.seconds(3))
-        #expect(try await platform.status(of: reserved) == .expired)
+        expect(try await platform.status(of: reserved) == .expired)
         let late = await #expect(throws: DomainError.self) { try await platform.pay(reserved, key: "late") }
         #expect(late?.code == "hold-expired" && late?.kind == .gone)
-        #expect(try await platform.reserve([(type, 2)], at: event, by: UserID(8), key: "c").status == 201)
-        #expect(try await platform.available() == 100_000)
-        #expect(try await platform.breaches() == [])
+        expect(try await platform.reserve([(type, 2)], at: event, by: UserID(8), key: "c").status == 201)
+        expect(try await platform.available() == 100_000)
+        expect(try await platform.breaches() == [])
     }
 
     /// The timer may be late: the places are still held then, but cannot be paid any more.
@@ -114,9 +115,9 @@ import Testing
         try await platform.fund()
         let reserved = try await platform.reserve([(type, 1)], at: event, key: "a")
         platform.model.advance(by: .seconds(601))
-        #expect(try await platform.status(of: reserved) == .expired)
+        expect(try await platform.status(of: reserved) == .expired)
         await #expect(throws: DomainError.self) { try await platform.pay(reserved, key: "late") }
-        #expect(try await platform.breaches() == [])
+        expect(try await platform.breaches() == [])
     }
 
     @Test func concurrentPaymentReleaseAndExpiryHaveOneOutcome() async throws {
@@ -139,8 +140,8 @@ import Testing
         try await platform.pass(.seconds(2))
         let places = try await platform.tickets.types.availability(of: event).capacity
         #expect(places.held == 0 && places.available == 40 - places.sold)
-        #expect(try await platform.available() == 100_000 - 5 * places.sold)
-        #expect(try await platform.breaches() == [])
+        expect(try await platform.available() == 100_000 - 5 * places.sold)
+        expect(try await platform.breaches() == [])
     }
 
     @Test func releasingAHoldIsIdempotent() async throws {
@@ -154,9 +155,9 @@ import Testing
         for user in [buyer, buyer, TicketPlatform.organizer] {
             try await platform.tickets.reservations.release(id, by: user)
         }
-        #expect(try await platform.status(of: reserved) == .released)
-        #expect(try await platform.tickets.types.availability(of: event).capacity.available == 1)
-        #expect(try await platform.breaches() == [])
+        expect(try await platform.status(of: reserved) == .released)
+        expect(try await platform.tickets.types.availability(of: event).capacity.available == 1)
+        expect(try await platform.breaches() == [])
     }
 
     // MARK: Paying
@@ -165,12 +166,12 @@ import Testing
         let event = try await platform.event()
         let type = try await platform.type(of: event, price: 500)
         let reserved = try await platform.reserve([(type, 1)], at: event, key: "a")
-        #expect(try await platform.pay(reserved, key: "a").refusal == "insufficient-funds")
+        expect(try await platform.pay(reserved, key: "a").refusal == "insufficient-funds")
         try await platform.fund(buyer, 500)
-        #expect(try await platform.pay(reserved, key: "a").refusal == "insufficient-funds")
-        #expect(try await platform.pay(reserved, key: "b").status == 200)
-        #expect(try await platform.pay(reserved, key: "c").refusal == "already-paid")
-        #expect(try await platform.available() == 0)
+        expect(try await platform.pay(reserved, key: "a").refusal == "insufficient-funds")
+        expect(try await platform.pay(reserved, key: "b").status == 200)
+        expect(try await platform.pay(reserved, key: "c").refusal == "already-paid")
+        expect(try await platform.available() == 0)
     }
 
     @Test func aReservationIsPaidOnceUnderDifferentKeys() async throws {
@@ -185,8 +186,8 @@ import Testing
             return try await group.reduce(into: [String: Int]()) { $0[$1, default: 0] += 1 }
         }
         #expect(outcomes == ["paid": 1, "already-paid": 19])
-        #expect(try await platform.available() == 99_000)
-        #expect(try await platform.breaches() == [])
+        expect(try await platform.available() == 99_000)
+        expect(try await platform.breaches() == [])
     }
 
     @Test func freeTicketsAreIssuedWithoutPayment() async throws {
@@ -194,9 +195,9 @@ import Testing
         let type = try await platform.type(of: event)
         let reserved = try await platform.reserve([(type, 3)], at: event, key: "a")
         #expect(reserved.codes.count == 3)
-        #expect(try await platform.status(of: reserved) == .paid)
-        #expect(try await platform.reserve([(type, 1)], at: event, by: UserID(8), key: "a").refusal == "sold-out")
-        #expect(try await platform.breaches() == [])
+        expect(try await platform.status(of: reserved) == .paid)
+        expect(try await platform.reserve([(type, 1)], at: event, by: UserID(8), key: "a").refusal == "sold-out")
+        expect(try await platform.breaches() == [])
     }
 
     /// Prices are fixed when the reservation is made, and stale cached prices are not used.
@@ -207,10 +208,10 @@ import Testing
         let before = try await platform.reserve([(type, 1)], at: event, key: "a")
         try await platform.change(type, of: event) { $0.price = 700 }
         let after = try await platform.reserve([(type, 1)], at: event, key: "b")
-        #expect(try await platform.pay(before, key: "a").status == 200)
-        #expect(try await platform.available() == 99_500)
-        #expect(try await platform.pay(after, key: "b").status == 200)
-        #expect(try await platform.available() == 98_800)
+        expect(try await platform.pay(before, key: "a").status == 200)
+        expect(try await platform.available() == 99_500)
+        expect(try await platform.pay(after, key: "b").status == 200)
+        expect(try await platform.available() == 98_800)
     }
 
     // MARK: Rules
@@ -220,14 +221,14 @@ import Testing
         let now = try await platform.services.database.snapshot().timestamp.instant
         let early = try await platform.type(of: event) { $0.saleStarts = now.advanced(by: .seconds(60)) }
         let late = try await platform.type(of: event) { $0.saleEnds = now.advanced(by: .seconds(30)) }
-        #expect(try await platform.reserve([(early, 1)], at: event, key: "a").refusal == "not-on-sale")
-        #expect(try await platform.reserve([(late, 1)], at: event, key: "b").status == 201)
+        expect(try await platform.reserve([(early, 1)], at: event, key: "a").refusal == "not-on-sale")
+        expect(try await platform.reserve([(late, 1)], at: event, key: "b").status == 201)
         try await platform.pass(.seconds(60))
-        #expect(try await platform.reserve([(early, 1)], at: event, key: "c").status == 201)
-        #expect(try await platform.reserve([(late, 1)], at: event, key: "d").refusal == "not-on-sale")
+        expect(try await platform.reserve([(early, 1)], at: event, key: "c").status == 201)
+        expect(try await platform.reserve([(late, 1)], at: event, key: "d").refusal == "not-on-sale")
         try await platform.bring(event, to: .closed)
-        #expect(try await platform.reserve([(early, 1)], at: event, key: "e").refusal == "event-closed")
-        #expect(try await platform.reserve([(early, 1)], at: event, key: "c").isReplay)
+        expect(try await platform.reserve([(early, 1)], at: event, key: "e").refusal == "event-closed")
+        expect(try await platform.reserve([(early, 1)], at: event, key: "c").isReplay)
     }
 
     @Test func aClosedEventLetsItsHoldsBePaid() async throws {
@@ -236,16 +237,16 @@ import Testing
         try await platform.fund()
         let reserved = try await platform.reserve([(type, 1)], at: event, key: "a")
         try await platform.bring(event, to: .closed)
-        #expect(try await platform.pay(reserved, key: "a").status == 200)
+        expect(try await platform.pay(reserved, key: "a").status == 200)
     }
 
     @Test func placesPerUserAreLimited() async throws {
         let event = try await platform.event()
         let type = try await platform.type(of: event) { $0.placesPerUser = 3 }
-        #expect(try await platform.reserve([(type, 2)], at: event, key: "a").status == 201)
-        #expect(try await platform.reserve([(type, 2)], at: event, key: "b").refusal == "limit-reached")
-        #expect(try await platform.reserve([(type, 1)], at: event, key: "c").status == 201)
-        #expect(try await platform.reserve([(type, 3)], at: event, by: UserID(8), key: "a").status == 201)
+        expect(try await platform.reserve([(type, 2)], at: event, key: "a").status == 201)
+        expect(try await platform.reserve([(type, 2)], at: event, key: "b").refusal == "limit-reached")
+        expect(try await platform.reserve([(type, 1)], at: event, key: "c").status == 201)
+        expect(try await platform.reserve([(type, 3)], at: event, by: UserID(8), key: "a").status == 201)
     }
 
     @Test func capacityCannotDropBelowSoldHeldAndBlockedPlaces() async throws {
@@ -256,16 +257,16 @@ import Testing
             do { try await change() } catch { return (error as? DomainError)?.code }
             return nil
         }
-        #expect(await code { try await platform.changeCapacity(of: event, to: 5) } == "capacity-below-sold")
-        #expect(await code { try await platform.change(type, of: event) { $0.quantity = 5 } } == "capacity-below-sold")
-        #expect(await code { try await platform.change(type, of: event) { $0.blocked = 5 } } == "capacity-below-sold")
-        #expect(await code { try await platform.changeCapacity(of: event, to: 6) } == nil)
-        #expect(await code { try await platform.change(type, of: event) { $0.quantity = 6 } } == nil)
-        #expect(try await platform.tickets.types.availability(of: event).types[0].places.available == 0)
-        #expect(await code { try await platform.changeCapacity(of: event, to: nil) } == nil)
-        #expect(await code { try await platform.change(type, of: event) { $0.quantity = nil } } == nil)
-        #expect(try await platform.tickets.types.availability(of: event).types[0].places.available == nil)
-        #expect(try await platform.breaches() == [])
+        expect(await code { try await platform.changeCapacity(of: event, to: 5) } == "capacity-below-sold")
+        expect(await code { try await platform.change(type, of: event) { $0.quantity = 5 } } == "capacity-below-sold")
+        expect(await code { try await platform.change(type, of: event) { $0.blocked = 5 } } == "capacity-below-sold")
+        expect(await code { try await platform.changeCapacity(of: event, to: 6) } == nil)
+        expect(await code { try await platform.change(type, of: event) { $0.quantity = 6 } } == nil)
+        expect(try await platform.tickets.types.availability(of: event).types[0].places.available == 0)
+        expect(await code { try await platform.changeCapacity(of: event, to: nil) } == nil)
+        expect(await code { try await platform.change(type, of: event) { $0.quantity = nil } } == nil)
+        expect(try await platform.tickets.types.availability(of: event).types[0].places.available == nil)
+        expect(try await platform.breaches() == [])
     }
 
     @Test func validationErrorsNameTheirField() async throws {
@@ -327,6 +328,6 @@ import Testing
         try await platform.pass(.seconds(700))
         let places = try await platform.tickets.types.availability(of: event).capacity
         #expect(places.sold == paid && places.held == 0 && places.available == 12 - paid)
-        #expect(try await platform.breaches() == [])
+        expect(try await platform.breaches() == [])
     }
 }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -14,21 +15,21 @@ import Testing
 
     private func writeLarge(_ count: UInt8, _ nodes: FaultCluster) throws {
         let value = [UInt8](repeating: 7, count: 100 << 10)
-        for number in 0..<count { #expect(try nodes.commit([.init(key: large(number), .put(value))]) == nil) }
+        for number in 0..<count { expect(try nodes.commit([.init(key: large(number), .put(value))]) == nil) }
     }
 
     @Test(arguments: [[1, 2, 3], [2, 3]] as [[UInt64]])
     func aFullClusterAcceptsDeletesAndOperatorWrites(full: [UInt64]) throws {
         let nodes = try FaultCluster()
-        #expect(try nodes.commit(puts) == nil)
+        expect(try nodes.commit(puts) == nil)
         nodes.leave(900 << 10, on: full)
         nodes.run(seconds: 4)
-        #expect(try nodes.commit(puts) == .diskFull)
-        #expect(try nodes.commit([deletes[0], puts[1]]) == .diskFull)
-        #expect(try nodes.commit([deletes[0]]) == nil)
-        #expect(try nodes.commit(deletes, at: 2) == nil)
-        #expect(try nodes.commit([puts[0]], mayUseReserve: true, at: 3) == nil)
-        #expect(try nodes.commit(puts, mayUseReserve: true) == nil)
+        expect(try nodes.commit(puts) == .diskFull)
+        expect(try nodes.commit([deletes[0], puts[1]]) == .diskFull)
+        expect(try nodes.commit([deletes[0]]) == nil)
+        expect(try nodes.commit(deletes, at: 2) == nil)
+        expect(try nodes.commit([puts[0]], mayUseReserve: true, at: 3) == nil)
+        expect(try nodes.commit(puts, mayUseReserve: true) == nil)
         let timestamp = try nodes.timestamp().get()
         try nodes.ask { nodes.loops[0].pin(timestamp, reply: $0) }.get()
     }
@@ -37,8 +38,8 @@ import Testing
         let nodes = try FaultCluster()
         nodes.leave(500 << 10)
         nodes.run(seconds: 3)
-        #expect(try nodes.commit(deletes) == .diskFull)
-        #expect(try nodes.commit(puts, mayUseReserve: true) == .diskFull)
+        expect(try nodes.commit(deletes) == .diskFull)
+        expect(try nodes.commit(puts, mayUseReserve: true) == .diskFull)
         _ = try nodes.timestamp().get()
     }
 
@@ -57,19 +58,19 @@ import Testing
         }
         #expect(refusals == [nil, nil, nil, nil, .diskFull])
         nodes.run(seconds: 10)
-        #expect(try nodes.rows(PartitionKeys.Space.history, near: keys[0]) == 0)
-        #expect(try nodes.commit([.init(key: large(4), .delete)]) == nil)
+        expect(try nodes.rows(PartitionKeys.Space.history, near: keys[0]) == 0)
+        expect(try nodes.commit([.init(key: large(4), .delete)]) == nil)
     }
 
     @Test func spaceForCompactionsIsKeptFree() throws {
         let nodes = try FaultCluster()
         nodes.leave(4 << 20)
         nodes.run(seconds: 2)
-        #expect(try nodes.commit(puts) == nil)
+        expect(try nodes.commit(puts) == nil)
         for id in nodes.cluster.ids { nodes.cluster.node(id.rawValue).failing?.fileBytes = 3_500 << 10 }
         nodes.run(seconds: 3)
-        #expect(try nodes.commit(puts) == .diskFull)
-        #expect(try nodes.commit(deletes) == nil)
+        expect(try nodes.commit(puts) == .diskFull)
+        expect(try nodes.commit(deletes) == nil)
     }
 
     @Test func deletedDataIsCompactedOutOfEngineAndLogOnEveryNode() throws {
@@ -84,13 +85,13 @@ import Testing
         try writeLarge(3, nodes)
         nodes.run(seconds: 2)
         #expect(engines.map(\.reclaimed) == [[], [], []])
-        #expect(try nodes.commit((0..<3).map { .init(key: large($0), .delete) }) == nil)
+        expect(try nodes.commit((0..<3).map { .init(key: large($0), .delete) }) == nil)
         nodes.run(seconds: 12)
         // Once for the overwritten values, and once for their copies in the history.
         let range = PartitionKeys(partition).range
         #expect(engines.map(\.reclaimed) == Array(repeating: [range, range], count: 3))
-        #expect(try nodes.rows(PartitionKeys.Space.current, near: keys[0]) == 0)
-        for loop in nodes.loops { #expect(try #require(loop.store.status(of: partition)).base.index > LogIndex(4)) }
+        expect(try nodes.rows(PartitionKeys.Space.current, near: keys[0]) == 0)
+        for loop in nodes.loops { expect(try #require(loop.store.status(of: partition)).base.index > LogIndex(4)) }
     }
 
     /// - Parameter isStuck: Whether the full nodes have already failed to write their logs.
@@ -113,22 +114,22 @@ import Testing
         nodes.run(seconds: 4)
         let start = nodes.cluster.milliseconds
         for node in UInt64(1)...3 {
-            #expect(try nodes.commit([puts[0]], at: node) == .diskFull)
-            #expect(try nodes.commit(puts, at: node) == .diskFull)
-            #expect(try nodes.commit(deletes, at: node) == .diskFull)
-            if !isStuck { #expect(try nodes.timestamp(at: node) == .failure(.diskFull)) }
+            expect(try nodes.commit([puts[0]], at: node) == .diskFull)
+            expect(try nodes.commit(puts, at: node) == .diskFull)
+            expect(try nodes.commit(deletes, at: node) == .diskFull)
+            if !isStuck { expect(try nodes.timestamp(at: node) == .failure(.diskFull)) }
         }
         #expect(nodes.cluster.milliseconds - start < 200)
         nodes.leave(nil)
         nodes.run(seconds: 5)
-        #expect(try nodes.commit(puts) == nil)
+        expect(try nodes.commit(puts) == nil)
     }
 
     @Test func oneFullDiskRefusesNothingEvenOnItsOwnNode() throws {
         let nodes = try FaultCluster()
         nodes.leave(100 << 10, on: [1])
         nodes.run(seconds: 4)
-        #expect(try nodes.commit(puts, at: 2) == nil)
-        #expect(try nodes.commit(puts, at: 1) == nil)
+        expect(try nodes.commit(puts, at: 2) == nil)
+        expect(try nodes.commit(puts, at: 1) == nil)
     }
 }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -163,7 +164,7 @@ import Testing
         let contents = try #require(sample.disk.contents(LogHarness.path, sample.newest))
         let last = try #require(contents.lastIndex { $0 != 0 }) / 512 * 512
         sample.disk.overwrite(LogHarness.path, sample.newest, at: last, with: [UInt8](repeating: 0, count: 512))
-        #expect(try examine(sample.disk, sample.truth) == .reportedExactly)
+        expect(try examine(sample.disk, sample.truth) == .reportedExactly)
     }
 
     @Test func aLostSegmentIsReportedOncePerLocation() throws {
@@ -204,7 +205,7 @@ import Testing
             }
             let found = Catalog.find(in: try #require(disk.contents(LogHarness.path, "catalog")))
             #expect(found.identity == 77 && !found.isIntact)
-            #expect(try examine(disk, sample.truth) == .reportedHarmless)
+            expect(try examine(disk, sample.truth) == .reportedHarmless)
         }
     }
 
@@ -263,7 +264,7 @@ import Testing
                 at: (free + 1) * 512,
                 with: Array(stale.prefix(freeBytes - 512))
             )
-            #expect(try examine(behind, sample.truth) == .reportedHarmless)
+            expect(try examine(behind, sample.truth) == .reportedHarmless)
         }
     }
 
@@ -364,7 +365,7 @@ import Testing
         #expect(found.floor == .position(LogPosition(term: Term(2), index: LogIndex(12))))
         // It is unknown whether the remaining entries were replaced.
         #expect(found.last == LogPosition(term: Term(1), index: LogIndex(4)))
-        #expect(try log.read(group, from: LogIndex(1), maxBytes: 1000).allSatisfy { $0.term == Term(1) })
+        expect(try log.read(group, from: LogIndex(1), maxBytes: 1000).allSatisfy { $0.term == Term(1) })
     }
 
     @Test func aRecordCorruptedAtRunTimeStopsTheLog() throws {

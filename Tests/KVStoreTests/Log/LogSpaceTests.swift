@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -31,7 +32,7 @@ import Testing
         }
         #expect(largest <= 4)
         #expect(harness.disk.fileNames(LogHarness.path).count <= 2 * 4 + 1)
-        #expect(try harness.log?.read(idle, from: LogIndex(1), maxBytes: 10_000).count == 3)
+        expect(try harness.log?.read(idle, from: LogIndex(1), maxBytes: 10_000).count == 3)
         harness.losePower(.nothing)
         try harness.start()
     }
@@ -120,7 +121,7 @@ import Testing
     @Test func deadSegmentsAreReclaimedWithoutCopying() throws {
         let (harness, refusal) = try full(freeBytes: 100, dead: true)
         #expect(refusal == .noSpace)
-        #expect(try #require(harness.log).giveUpDead() >= 4)
+        expect(try #require(harness.log).giveUpDead() >= 4)
         try harness.sync()
         harness.losePower(.nothing)
         try harness.start()
@@ -169,7 +170,7 @@ import Testing
         try harness.append(.compact(PartitionID(2), through: LogIndex(80)))
         try harness.append(.entries(group, [Entry(index: LogIndex(3), term: Term(2), payload: .noop)]))
         try harness.reclaim()
-        #expect(try harness.log?.read(group, from: LogIndex(1), maxBytes: 10_000).count == 3)
+        expect(try harness.log?.read(group, from: LogIndex(1), maxBytes: 10_000).count == 3)
         harness.losePower(.nothing)
         try harness.start()
     }

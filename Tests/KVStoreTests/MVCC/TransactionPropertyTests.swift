@@ -1,5 +1,6 @@
 import KVStore
 import Raft
+import TestAssertions
 import TestTier
 import Testing
 
@@ -35,10 +36,10 @@ struct TransactionPropertyTests {
                     try fixture.crash()
                     machine = try open(fixture.engine)
                 }
-                #expect(try machine.checksum() == expected)
+                expect(try machine.checksum() == expected)
                 let copy = try open(EngineFixture(.memory).engine)
                 try copy.install(try transfer(from: machine, to: copy))
-                #expect(try copy.checksum() == expected)
+                expect(try copy.checksum() == expected)
             }
         }
     }

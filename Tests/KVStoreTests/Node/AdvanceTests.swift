@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -43,9 +44,9 @@ import Testing
         try endWrite(at: leader)
         try beginWrite(2, at: leader)
         try deliver(first, from: leader, in: trio)
-        #expect(try leader.advance().answers.map(\.token) == [RequestToken(1)])
+        expect(try leader.advance().answers.map(\.token) == [RequestToken(1)])
         #expect(!leader.canAdvance)
-        #expect(try endWrite(at: leader).isEmpty)
+        expect(try endWrite(at: leader).isEmpty)
     }
 
     @Test("New entries reach the followers at once, and are not applied before they are durable here")
@@ -55,9 +56,9 @@ import Testing
         try deliver(first + (try leader.advance().messages), from: leader, in: trio)
         let status = try #require(leader.status(of: partition))
         #expect(status.committed == status.last.index)
-        #expect(try leader.advance().answers.isEmpty)
-        #expect(try endWrite(at: leader).map(\.token) == [RequestToken(1)])
-        #expect(try leader.takeTurn().answers.map(\.token) == [RequestToken(2)])
+        expect(try leader.advance().answers.isEmpty)
+        expect(try endWrite(at: leader).map(\.token) == [RequestToken(1)])
+        expect(try leader.takeTurn().answers.map(\.token) == [RequestToken(2)])
     }
 
     @Test("A read is confirmed and served within one write")
@@ -65,7 +66,7 @@ import Testing
         try beginWrite(1, at: leader)
         try leader.read(partition, .value(of: bytes("a")[...]), token: RequestToken(2))
         try deliver(try leader.advance().messages, from: leader, in: trio)
-        #expect(try leader.advance().answers.map(\.token) == [RequestToken(2)])
+        expect(try leader.advance().answers.map(\.token) == [RequestToken(2)])
     }
 
     @Test("A follower acknowledges nothing that its write has not made durable")
@@ -73,10 +74,10 @@ import Testing
         let follower = try #require(trio.nodes.compactMap(\.store).first { $0 !== leader })
         let appends = try beginWrite(1, at: leader).filter { $0.to == follower.node }
         for message in appends { follower.receive(message) }
-        #expect(try follower.prepare().needsSync)
+        expect(try follower.prepare().needsSync)
         // A second copy has nothing new to write.
         for message in appends { follower.receive(message) }
-        #expect(try follower.advance().messages.isEmpty)
+        expect(try follower.advance().messages.isEmpty)
     }
 
     @Test("Entries that have to be read from the log wait until it is free")
@@ -88,8 +89,8 @@ import Testing
         try endWrite(at: leader)
         try beginWrite(2, at: leader)
         try deliver(first, from: leader, in: trio)
-        #expect(try leader.advance().answers.isEmpty)
-        #expect(try endWrite(at: leader).map(\.token) == [RequestToken(1)])
+        expect(try leader.advance().answers.isEmpty)
+        expect(try endWrite(at: leader).map(\.token) == [RequestToken(1)])
     }
 
     @Test("A turn with a notice is not advanced")
@@ -99,7 +100,7 @@ import Testing
         let heartbeat = Message.heartbeat(Heartbeat(commit: .zero, readRound: .none))
         let message = Envelope(partition: partition, from: other.id, to: leader.node, term: term, message: heartbeat)
         leader.receive(.raft(message))
-        #expect(try leader.prepare().needsSync)
+        expect(try leader.prepare().needsSync)
         try leader.read(partition, .nothing, token: RequestToken(1))
         #expect(!leader.canAdvance)
     }

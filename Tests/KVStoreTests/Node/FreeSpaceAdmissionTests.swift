@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -37,17 +38,17 @@ import Testing
         let leader = try leader()
         let followers = nodes.map(\.store).filter { $0 !== leader }
         give(.nothing, to: followers)
-        #expect(try !submit(command(1, put("a", "1")), to: leader))
+        expect(try !submit(command(1, put("a", "1")), to: leader))
         #expect(followers.allSatisfy { $0?.drops.shed ?? 0 > 0 })
         give(.little, to: followers)
-        #expect(try submit(command(2, put("a", "2")), to: leader))
+        expect(try submit(command(2, put("a", "2")), to: leader))
     }
 
     @Test("A new leader serves reads, however full the other disks are")
     func reading() throws {
         _ = try trio.live(300)
         let first = try leader()
-        #expect(try submit(command(1, put("a", "1")), to: first))
+        expect(try submit(command(1, put("a", "1")), to: first))
         let second = try #require(nodes.compactMap(\.store).first { $0 !== first })
         give(.nothing, to: nodes.map(\.store))
         try first.transferLeadership(of: partition, to: second.node)
@@ -66,11 +67,11 @@ import Testing
         let leader = try leader()
         leader.room = .little
         #expect(throws: RequestRefusal.diskFull) { try submit(command(1, put("a", "1")), to: leader) }
-        #expect(try submit(reservation(2), to: leader))
+        expect(try submit(reservation(2), to: leader))
         leader.room = .nothing
         #expect(throws: RequestRefusal.diskFull) { try submit(reservation(3), to: leader) }
         leader.room = .enough
-        #expect(try submit(command(4, put("a", "1")), to: leader))
+        expect(try submit(command(4, put("a", "1")), to: leader))
     }
 
     @Test("A leader rejects commands for which a quorum has no space")
@@ -79,10 +80,10 @@ import Testing
         let leader = try leader()
         let others = nodes.map(\.id).filter { $0 != leader.node }
         leader.nodesWithoutRoom = [others[0]]
-        #expect(try submit(command(1, put("a", "1")), to: leader))
+        expect(try submit(command(1, put("a", "1")), to: leader))
         leader.nodesWithoutRoom = others
         #expect(throws: RequestRefusal.diskFull) { try submit(command(2, put("a", "2")), to: leader) }
-        #expect(try submit(reservation(3), to: leader))
+        expect(try submit(reservation(3), to: leader))
         leader.nodesWithoutRoom = [others[0]]
         leader.nodeSilent(others[1])
         #expect(throws: RequestRefusal.diskFull) { try submit(command(4, put("a", "4")), to: leader) }
@@ -115,13 +116,13 @@ import Testing
         engine.failure = .noSpace("full")
         try store.submit(command(1, put("a", "1")), to: partition, token: RequestToken(1))
         try store.submit(command(2, put("b", "1")), to: partition, token: RequestToken(2))
-        #expect(try live(100).isEmpty)
+        expect(try live(100).isEmpty)
         #expect(store.shedsWrites && store.room == .enough && store.spaceToLead == .nothing)
         #expect(throws: RequestRefusal.diskFull) {
             try store.submit(command(3, put("c", "1")), to: partition, token: RequestToken(3))
         }
         engine.failure = nil
-        #expect(try live(100).count == 2)
+        expect(try live(100).count == 2)
         #expect(!store.shedsWrites && store.spaceToLead == .enough)
         #expect(store.appliedPosition(of: partition) == store.status(of: partition)?.last)
     }
@@ -147,13 +148,13 @@ import Testing
                 operations: [.put(key: bytes("a")[...], value: value[...])]
             )
             try store.submit(command, to: partition, token: RequestToken(1))
-            #expect(try node.settle().count == 1)
+            expect(try node.settle().count == 1)
             try node.engine?.flush()
             try store.maintain()
         }
         try write(1)
         #expect(store.status(of: partition)?.base == LogPosition.origin)
         for id: UInt128 in 2...6 { try write(id) }
-        #expect(try #require(store.status(of: partition)).base > LogPosition.origin)
+        expect(try #require(store.status(of: partition)).base > LogPosition.origin)
     }
 }

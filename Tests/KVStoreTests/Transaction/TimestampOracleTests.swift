@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -195,7 +196,7 @@ struct TimestampBatcherTests {
         }
         let first = Timestamp(Timestamp.mintedEnd.rawValue - 1)
         let response = PartitionResponse.timestamps(first: first)
-        #expect(try PartitionResponse(encoded: response.encoded) == response)
+        expect(try PartitionResponse(encoded: response.encoded) == response)
         var batcher = TimestampBatcher<UInt64>()
         for caller in 0..<UInt64(TimestampOracle.maxTimestamps) { batcher.want(caller) }
         let sent = batcher.send()

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -85,17 +86,17 @@ struct MessageLimitTests {
         let longest = [UInt8](repeating: 1, count: CommandLimits.commandBytes)
         let entry = Entry(1, .command(longest))
         #expect(refused(append([entry])) == nil)
-        #expect(try decode(encode([append([entry])])).messages == [append([entry])])
+        expect(try decode(encode([append([entry])])).messages == [append([entry])])
         #expect(refused(append([Entry(1, .command(longest + [1]))])) == "command")
         #expect(refused(append([entry, Entry(2, .command(longest))])) == "message")
         let many = (1...WireLimits.entries + 1).map { Entry(UInt64($0)) }
-        #expect(try decode(encode([append(many.dropLast())])).messages == [append(many.dropLast())])
+        expect(try decode(encode([append(many.dropLast())])).messages == [append(many.dropLast())])
         #expect(refused(append(many)) == "entries")
         #expect(refused(append([Entry(2)])) == "entries")
         #expect(refused(append([Entry(1, term: 2), Entry(2, term: 1)])) == "entry term")
         let chunk = [UInt8](repeating: 1, count: SnapshotMessage.chunkBytes)
         #expect(refused(snapshot(.chunk(chunk))) == nil)
-        #expect(try decode(encode([snapshot(.chunk(chunk))])).messages == [snapshot(.chunk(chunk))])
+        expect(try decode(encode([snapshot(.chunk(chunk))])).messages == [snapshot(.chunk(chunk))])
         #expect(refused(snapshot(.chunk(chunk + [1]))) == "chunk")
         let request = [UInt8](repeating: 1, count: WireLimits.requestBytes)
         #expect(refused(forwarded(.request(PartitionID(.max), request))) == nil)

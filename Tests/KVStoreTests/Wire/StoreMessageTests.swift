@@ -1,5 +1,6 @@
 import KVStoreSamples
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -12,14 +13,14 @@ struct StoreMessageTests {
         var messages = RandomMessages(using: SplitMix(seed: seed))
         for round in 0..<50 {
             let sent = (1...RandomMessages<SplitMix>.kinds).map { messages.next(kind: $0) }
-            #expect(try decode(encode(sent)).messages == sent, "seed \(seed), round \(round)")
+            expect(try decode(encode(sent)).messages == sent, "seed \(seed), round \(round)")
         }
     }
 
     @Test("The format has not changed", arguments: GoldenMessage.all)
     func golden(_ sample: GoldenMessage) throws {
-        #expect(try encode([sample.message]) == sample.bytes)
-        #expect(try decode(sample.bytes).messages == [sample.message])
+        expect(try encode([sample.message]) == sample.bytes)
+        expect(try decode(sample.bytes).messages == [sample.message])
     }
 
     @Test("Every message kind has a golden sample and a number")
@@ -30,7 +31,7 @@ struct StoreMessageTests {
             let bytes = try encode([messages.next(kind: Int(kind.rawValue))])
             var reader = FieldReader(bytes)
             _ = try reader.number("length")
-            #expect(try reader.byte("kind") == kind.rawValue)
+            expect(try reader.byte("kind") == kind.rawValue)
         }
         #expect(Set(GoldenMessage.all.map { $0.bytes[1] }).count == RandomMessages<SplitMix>.kinds)
     }
@@ -42,7 +43,7 @@ struct StoreMessageTests {
             return HeartbeatBundle.Item(partition: PartitionID(UInt64(3 * place)), term: Term(9), payload: heartbeat)
         }
         let bundle = HeartbeatBundle(from: NodeID(1), to: NodeID(2), heartbeats: items, replies: [])
-        #expect(try encode([.heartbeats(bundle)]).count < 6_100)
+        expect(try encode([.heartbeats(bundle)]).count < 6_100)
     }
 
     @Test("Any truncation is detected")
@@ -86,7 +87,7 @@ struct StoreMessageTests {
         var messages = RandomMessages(using: SplitMix(seed: 5))
         let sent = messages.next(kind: kind)
         let fields = fields(of: try encode([sent]))
-        #expect(try StoreMessage(fields: fields + [2, 2, 0xFF, 0xFF, 5, 0]) == sent)
+        expect(try StoreMessage(fields: fields + [2, 2, 0xFF, 0xFF, 5, 0]) == sent)
         for tail: [UInt8] in [[0], [2], [2, 1], [2, 2, 9], [3, 0, 2, 0]] {
             #expect(field { try StoreMessage(fields: fields + tail) } == "later field", "\(tail)")
         }
@@ -109,7 +110,7 @@ struct StoreMessageTests {
             #expect(throws: Never.self) { try StoreMessage(fields: fields + [1, 0x80, 1] + longest) }
             #expect(field { try StoreMessage(fields: fields + [1, 0x81, 1] + longest + [0x61]) } == "trace")
         case .answer, .refused, .response:
-            #expect(try StoreMessage(fields: fields + [1, 2, 0xFF, 0xFF]) == sample.message)
+            expect(try StoreMessage(fields: fields + [1, 2, 0xFF, 0xFF]) == sample.message)
         }
     }
 
@@ -143,10 +144,10 @@ struct StoreMessageTests {
         let sent = messages.next()
         let wrong: [UInt8] = [2, MessageKind.heartbeats.rawValue, 1]
         var batch = MessageBatch((try encode([sent]) + wrong + encode([sent]))[...])
-        #expect(try batch.next() == sent)
+        expect(try batch.next() == sent)
         let error = #expect(throws: FieldError.self) { try batch.next() }
         #expect(error == FieldError("to", "must be complete"))
-        #expect(try batch.next() == nil)
+        expect(try batch.next() == nil)
         #expect(batch.remainingBytes == 0)
     }
 }

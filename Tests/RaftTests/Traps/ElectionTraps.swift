@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 /// Traps of elections, reads and transfers.
@@ -41,7 +42,7 @@ struct ElectionTraps {
             }
             throw CancellationError()
         }
-        #expect(try name(seed: 1) != name(seed: 2))
+        expect(try name(seed: 1) != name(seed: 2))
     }
 
     @Test("8. A pre-vote changes no replica's term")

@@ -1,4 +1,5 @@
 import RaftScripts
+import TestAssertions
 import Testing
 
 /// Quiesced groups are as available as active ones.
@@ -47,6 +48,6 @@ struct SleepTests {
     )
     func leaderThatNeverStays(options: String) throws {
         let events = String(repeating: Self.restart + "> quietly run 8\n", count: 20)
-        #expect(try outcome(options, events).contains("leader term"), "the others elect")
+        expect(try outcome(options, events).contains("leader term"), "the others elect")
     }
 }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -31,7 +32,7 @@ import Testing
             options.loop.membership?.comparisonBytesPerTick = 1 << 10
             if let comparisonTicks { options.loop.membership?.comparisonTicks = comparisonTicks }
         }
-        #expect(try cluster.write(8, at: 1))
+        expect(try cluster.write(8, at: 1))
         cluster.run(seconds: 0.5)
         return cluster
     }
@@ -51,17 +52,17 @@ import Testing
         try change(node, to: 9, in: cluster)
         cluster.run { cluster[node].process?.loop?.store.replicaID(of: cluster.partition)?.generation == 1 }
         cluster.finish()
-        for other in 1...3 as ClosedRange<UInt64> { #expect(try cluster.value(at: other) == 8) }
+        for other in 1...3 as ClosedRange<UInt64> { expect(try cluster.value(at: other) == 8) }
     }
 
     @Test func aRepairIsReported() throws {
         let cluster = try cluster()
         try change(3, to: 9, in: cluster)
-        #expect(try compare(cluster)?.state != .equal)
+        expect(try compare(cluster)?.state != .equal)
         cluster.run { result(in: cluster)?.state == .repaired }
         #expect(result(in: cluster)?.outvoted == [3])
         cluster.settle()
-        #expect(try compare(cluster)?.state == .equal)
+        expect(try compare(cluster)?.state == .equal)
         cluster.finish()
     }
 
@@ -73,14 +74,14 @@ import Testing
         #expect(result?.state == .different)
         #expect(result?.outvoted == [])
         cluster.run(seconds: 5)
-        #expect(try cluster.topology.groups.allSatisfy { $0.generation == 0 })
+        expect(try cluster.topology.groups.allSatisfy { $0.generation == 0 })
     }
 
     @Test func aNodeThatIsDownIsNotWaitedFor() throws {
         let cluster = try cluster()
         cluster.kill(3)
         cluster.run(seconds: 2)
-        #expect(try compare(cluster)?.compared == [1, 2])
+        expect(try compare(cluster)?.compared == [1, 2])
         cluster.finish()
     }
 }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -11,7 +12,7 @@ import Testing
     /// Leaves an acknowledged entry on nodes 1 and 2 alone, and all nodes down.
     private func writeWithoutNode3() throws {
         cluster.kill(3)
-        #expect(try cluster.write(7, at: 1))
+        expect(try cluster.write(7, at: 1))
         cluster.kill(1)
         cluster.kill(2)
     }
@@ -26,7 +27,7 @@ import Testing
         cluster.run(seconds: 2)
         #expect(cluster.order(.replace(NodeID(2), ticket: 1)) == .success(NodeID(4)))
         cluster.finish()
-        for node: UInt64 in [1, 3, 4] { #expect(try cluster.value(at: node) == 7) }
+        for node: UInt64 in [1, 3, 4] { expect(try cluster.value(at: node) == 7) }
     }
 
     @Test("An entry is on 1 and 2; 2 returns wiped, and does not elect 3")
@@ -49,7 +50,7 @@ import Testing
     @Test("A copy that was taken while the node ran is recognized by its batch number")
     func copyOfTheSameRun() throws {
         cluster[2].takeCopy(at: try #require(try cluster.loop(2).watermark))
-        #expect(try cluster.write(6, at: 1))
+        expect(try cluster.write(6, at: 1))
         cluster.run(seconds: 2)
         try writeWithoutNode3()
         cluster.lose(2, .olderCopy) { $0.restore($0.copy) }
@@ -61,7 +62,7 @@ import Testing
         try cluster.copy(2)
         cluster.kill(3)
         cluster.start(2)
-        #expect(try cluster.write(7, at: 1))
+        expect(try cluster.write(7, at: 1))
         cluster.run(seconds: 1)
         let original = try #require(try cluster.loop(2).watermark)
         cluster.kill(1)
@@ -117,13 +118,13 @@ import Testing
         cluster.start(2)
         cluster.run(seconds: 2)
         #expect(cluster.world.allMachines.map(\.refusal) == [nil, .otherDisk, nil])
-        #expect(try cluster.write(7, at: 1))
+        expect(try cluster.write(7, at: 1))
     }
 
     @Test("A full set of copies from different times starts only if it is declared a copy", arguments: [true, false])
     func fullSetOfCopies(isDeclared: Bool) throws {
         cluster[1].takeCopy(at: try #require(try cluster.loop(1).watermark))
-        #expect(try cluster.write(7, at: 2))
+        expect(try cluster.write(7, at: 2))
         cluster.run(seconds: 2)
         for node: UInt64 in [2, 3] { try cluster.copy(node) }
         cluster.kill(1)
@@ -134,6 +135,6 @@ import Testing
         }
         cluster.run(seconds: 3)
         #expect(cluster.world.allMachines.map(\.refusal) == [isDeclared ? nil : .olderCopy, nil, nil])
-        #expect(try cluster.write(8, at: 2))
+        expect(try cluster.write(8, at: 2))
     }
 }

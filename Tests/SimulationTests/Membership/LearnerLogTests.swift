@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -46,8 +47,8 @@ import Testing
         let end = try fill(cluster)
         cluster.join(1)
         _ = try ticks(until: 2, has: LogIndex(1), cluster)
-        #expect(try ticks(until: 2, has: end, cluster) >= bytes / rate * 8 / 10)
-        #expect(try cluster.loop(2).store.status(of: cluster.partition)?.base.index == .zero, "it got no snapshot")
+        expect(try ticks(until: 2, has: end, cluster) >= bytes / rate * 8 / 10)
+        expect(try cluster.loop(2).store.status(of: cluster.partition)?.base.index == .zero, "it got no snapshot")
         cluster.settle()
         #expect(cluster.state(of: 2) == .up)
     }
@@ -59,7 +60,7 @@ import Testing
         cluster.kill(2)
         let end = try fill(cluster)
         cluster.start(2)
-        #expect(try ticks(until: 2, has: end, cluster) < bytes / rate / 2)
+        expect(try ticks(until: 2, has: end, cluster) < bytes / rate / 2)
     }
 
     @Test func aVoterIsNotLimited() throws {
@@ -76,6 +77,6 @@ import Testing
         cluster.order(.move(cluster.partition, from: source, to: target))
         cluster.run { cluster.world.leader(of: cluster.partition)?.1.configuration.learners.isEmpty == false }
         cluster.start(lagging.rawValue)
-        #expect(try ticks(until: lagging.rawValue, has: end, cluster) < bytes / rate / 2)
+        expect(try ticks(until: lagging.rawValue, has: end, cluster) < bytes / rate / 2)
     }
 }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -22,23 +23,23 @@ import Testing
     @Test("A single node grows into three, and never depends on the second one alone")
     func growth() throws {
         let cluster = ScriptedCluster(nodes: 1)
-        #expect(try cluster.write(7, at: 1))
+        expect(try cluster.write(7, at: 1))
         #expect(cluster.join(1) == .success(NodeID(2)))
         cluster.settle()
         #expect(cluster.voters == [[1], [1], [1]])
-        #expect(try cluster.value(at: 2) == 7)
+        expect(try cluster.value(at: 2) == 7)
         #expect(cluster.join(2) == .success(NodeID(3)))
         cluster.settle()
         #expect(cluster.voters == [[1, 2, 3], [1, 2, 3], [1, 2, 3]])
         cluster.kill(1)
-        #expect(try cluster.write(8, at: 3))
+        expect(try cluster.write(8, at: 3))
         cluster.finish()
     }
 
     @Test("A fourth and a fifth node join and take votes, and two of the first leave")
     func joinAndLeave() throws {
         let cluster = ScriptedCluster(nodes: 3)
-        #expect(try cluster.write(7, at: 1))
+        expect(try cluster.write(7, at: 1))
         cluster.join(1)
         cluster.join(2)
         cluster.settle()
@@ -49,7 +50,7 @@ import Testing
         cluster.finish()
         #expect(cluster.voters == [[3, 4, 5], [3, 4, 5], [3, 4, 5]])
         #expect([cluster[1].refusal, cluster[2].refusal] == [.gone, .gone])
-        #expect(try cluster.value(at: 5) == 7)
+        expect(try cluster.value(at: 5) == 7)
     }
 
     @Test("Two decommissions do not count on each other's node")
@@ -62,7 +63,7 @@ import Testing
         cluster.run { results.count == 2 }
         #expect(results.compactMap(\.refusal).count == 1)
         cluster.finish()
-        #expect(try cluster.topology.nodes.count == 4)
+        expect(try cluster.topology.nodes.count == 4)
     }
 
     @Test("A learner is not destroyed while a leader with an earlier record can promote it")
@@ -88,7 +89,7 @@ import Testing
     @Test("A late order to destroy generation 0 does not hit its successor")
     func lateDestruction() throws {
         let cluster = ScriptedCluster(nodes: 3)
-        #expect(try cluster.write(7, at: 1))
+        expect(try cluster.write(7, at: 1))
         let earlier = try cluster.topology
         cluster.compactLog(of: 3)
         cluster.world.strike(cluster[3], .lostData)
@@ -100,7 +101,7 @@ import Testing
         loop.learn(earlier)
         cluster.run(seconds: 1)
         #expect(loop.store.replicaID(of: cluster.partition) == successor)
-        #expect(try cluster.value(at: 3) == 7)
+        expect(try cluster.value(at: 3) == 7)
         cluster.finish()
     }
 
@@ -139,7 +140,7 @@ import Testing
         #expect(cluster.order(.cancelDecommission(NodeID(4))) == .success(NodeID(4)))
         cluster.finish()
         #expect(cluster.state(of: 4) == .up)
-        #expect(try cluster.topology.groups.contains { $0.member(on: NodeID(4))?.id.generation == 1 })
+        expect(try cluster.topology.groups.contains { $0.member(on: NodeID(4))?.id.generation == 1 })
     }
 
     @Test("A node that returns after all its peers have left learns of the new ones from them")
@@ -152,9 +153,9 @@ import Testing
         cluster.order(.decommission(NodeID(1)), at: 4)
         cluster.order(.decommission(NodeID(2)), at: 4)
         cluster.run { cluster[1].refusal == .gone && cluster[2].refusal == .gone }
-        #expect(try cluster.write(7, at: 4))
+        expect(try cluster.write(7, at: 4))
         cluster.finish()
-        #expect(try cluster.value(at: 3) == 7)
+        expect(try cluster.value(at: 3) == 7)
     }
 
     @Test("The votes of a node that stays silent go to another one")
@@ -166,14 +167,14 @@ import Testing
         cluster.run { cluster.voters == [[1, 2, 4], [1, 2, 4], [1, 2, 4]] }
         cluster.settle()
         cluster.kill(2)
-        #expect(try cluster.write(7, at: 1))
+        expect(try cluster.write(7, at: 1))
         cluster.finish()
     }
 
     @Test("An upgrade is finalized without a node that is lost, and a new node takes its place")
     func upgradeWithLostNode() throws {
         let cluster = ScriptedCluster(nodes: 3, program: .first)
-        #expect(try cluster.write(7, at: 1))
+        expect(try cluster.write(7, at: 1))
         cluster.world.retire(cluster[3])
         for node: UInt64 in [1, 2] {
             cluster.kill(node)
@@ -188,17 +189,17 @@ import Testing
             return outcome
         }
         #expect(cluster.join(1).refusal?.contains("Finalize the upgrade") == true)
-        #expect(
+        expect(
             try finalize(lost: [])
                 == .refused("The cluster cannot go to level \(FeatureLevel.newest): node 3 is down: start it.")
         )
-        #expect(try finalize(lost: [2]) == .refused("Node 2 is running, so it is not lost."))
-        #expect(try cluster.loop(1).level == .first)
+        expect(try finalize(lost: [2]) == .refused("Node 2 is running, so it is not lost."))
+        expect(try cluster.loop(1).level == .first)
         #expect(cluster[1].disk.fileNames("log").allSatisfy { $0 != "members" })
-        #expect(try finalize(lost: [3]) == .done)
-        #expect(try finalize(lost: [3]) == .done)
+        expect(try finalize(lost: [3]) == .done)
+        expect(try finalize(lost: [3]) == .done)
         cluster.finish()
         #expect(cluster.state(of: 3) == .gone)
-        #expect(try cluster.value(at: 4) == 7)
+        expect(try cluster.value(at: 4) == 7)
     }
 }

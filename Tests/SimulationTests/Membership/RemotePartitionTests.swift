@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -27,7 +28,7 @@ import Testing
         let (node, range) = (
             try outsider(cluster), try cluster.loop(1).routing.descriptor(ofPartition: cluster.partition)
         )
-        #expect(try cluster.loop(node).store.replicaID(of: cluster.partition) == nil)
+        expect(try cluster.loop(node).store.replicaID(of: cluster.partition) == nil)
         let leader = try #require(cluster.world.leader(of: cluster.partition)?.0.loop)
         var applied = 0
         for round in 1...(CommandLimits.rememberedCommands / 100 + 5) {
@@ -45,7 +46,7 @@ import Testing
         let loop = try cluster.loop(node)
         let draft = TransactionDraft(start: nil, changes: [.init(key: key, .put([1]))])
         loop.commit(draft, loop.transactionAttempt(age: nil), patience: .seconds(5)) { result = $0 }
-        #expect(try cluster.write(7, at: node))
+        expect(try cluster.write(7, at: node))
         cluster.run { result != nil }
         #expect(throws: Never.self) { try result?.get() }
     }
@@ -60,8 +61,8 @@ import Testing
             cluster.run { cluster.world.leader(of: cluster.partition) != nil }
             cluster.run(seconds: 0.05)
             let leader = cluster.world.leader(of: cluster.partition)?.0.node
-            #expect(try cluster.loop(node).leader(of: cluster.partition) == leader)
-            #expect(try cluster.write(7, at: node))
+            expect(try cluster.loop(node).leader(of: cluster.partition) == leader)
+            expect(try cluster.write(7, at: node))
             cluster.start(old)
             cluster.run(seconds: 2)
         }
@@ -71,26 +72,26 @@ import Testing
     @Test("A leader's replica moves by order, and its node destroys it")
     func move() throws {
         let cluster = grown()
-        #expect(try cluster.write(7, at: 1))
+        expect(try cluster.write(7, at: 1))
         let (source, target) = (try #require(cluster.world.leader(of: cluster.partition)).0.node, try outsider(cluster))
         let before = try #require(try cluster.loop(source.rawValue).store.replicaID(of: cluster.partition))
         #expect(cluster.order(.move(cluster.partition, from: source, to: NodeID(target))) == .success(NodeID(target)))
         cluster.run { cluster[source.rawValue].process?.loop?.store.replicaID(of: cluster.partition) != before }
-        #expect(try cluster.value(at: target) == 7)
-        #expect(try cluster.write(8, at: source.rawValue))
+        expect(try cluster.value(at: target) == 7)
+        expect(try cluster.write(8, at: source.rawValue))
         cluster.finish()
     }
 
     @Test("The replicas of two nodes that die one after the other come back elsewhere")
     func deadNodes() throws {
         let cluster = grown { $0.loop.membership?.deadTicks = 200 }
-        #expect(try cluster.write(7, at: 1))
+        expect(try cluster.write(7, at: 1))
         for node: UInt64 in [1, 2] {
             cluster.kill(node)
             cluster.run { cluster.voters.allSatisfy { $0.count == 3 && !$0.contains(node) } }
             cluster.run(seconds: 1)
         }
-        for node: UInt64 in 3...5 { #expect(try cluster.value(at: node) == 7) }
+        for node: UInt64 in 3...5 { expect(try cluster.value(at: node) == 7) }
         cluster.finish()
     }
 
@@ -117,7 +118,7 @@ import Testing
         cluster.run { cluster[2].process?.loop?.store.receiving.ids.contains(cluster.partition) == true }
         let began = try cluster.loop(1).ticks
         cluster.run { cluster[2].process?.loop?.store.receiving.isEmpty == true }
-        #expect(try cluster.loop(1).ticks - began >= bytes / rate * 9 / 10)
+        expect(try cluster.loop(1).ticks - began >= bytes / rate * 9 / 10)
         cluster.settle()
         #expect(cluster.state(of: 2) == .up)
     }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -30,10 +31,10 @@ import Testing
         cluster.orderRecovery(of: [3, 4, 5], code: report.code, at: other) { _ in }
         cluster.run { cluster[best].process?.loop?.store.status(of: StoreLoop.metaPartition)?.last.term.era == 1 }
         cluster.loseForGood([best])
-        #expect(try cluster.recover([3, 4, 5], code: report.code, at: other).reason.contains("does not respond"))
-        #expect(try cluster.recover([best], at: other).reason.contains("An unfinished recovery"))
+        expect(try cluster.recover([3, 4, 5], code: report.code, at: other).reason.contains("does not respond"))
+        expect(try cluster.recover([best], at: other).reason.contains("An unfinished recovery"))
         try cluster.recoverFully([best, 3, 4, 5], at: other)
-        #expect(try cluster.readPair(at: other) == [1, 1])
+        expect(try cluster.readPair(at: other) == [1, 1])
         cluster.finish()
     }
 }
@@ -69,8 +70,8 @@ private final class RandomRecovery {
             let log = try #require(world.leader(of: partition)?.0.loop?.store.replicas[partition]?.core.termHistory)
             #expect(entry.index < log.base.index || log.term(at: entry.index) == entry.term)
         }
-        #expect(try cluster.readPair(at: survivor).allSatisfy { $0 != nil })
-        #expect(try cluster.commit(255, at: survivor) > newestCommit)
+        expect(try cluster.readPair(at: survivor).allSatisfy { $0 != nil })
+        expect(try cluster.commit(255, at: survivor) > newestCommit)
         cluster.finish()
         #expect(lost.allSatisfy { cluster.state(of: $0) == .gone })
     }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -10,16 +11,16 @@ import Testing
     func oneOfThree() throws {
         let cluster = ScriptedCluster(nodes: 3)
         cluster.concentrateLeaders(at: 1)
-        #expect(try cluster.write(7, at: 1))
+        expect(try cluster.write(7, at: 1))
         cluster.loseForGood([2, 3])
         let report = try cluster.recoverFully([3, 2])
         #expect(report.lost == [2, 3] && report.survivors == [1])
         #expect(report.partitions.map(\.id) == [1, 2, 3] && report.partitions.map(\.node) == [1, 1, 1])
         #expect(cluster.voters == [[1], [1], [1]])
         #expect([cluster.state(of: 2), cluster.state(of: 3)] == [.gone, .gone])
-        #expect(try cluster.value(at: 1) == 7)
-        #expect(try cluster.loop(1).pinView?.pins.map(\.timestamp) == [RecoveryPin.timestamp])
-        #expect(try cluster.recover([2, 3], code: report.code).get().state == .done)
+        expect(try cluster.value(at: 1) == 7)
+        expect(try cluster.loop(1).pinView?.pins.map(\.timestamp) == [RecoveryPin.timestamp])
+        expect(try cluster.recover([2, 3], code: report.code).get().state == .done)
         cluster[2].isRetired = false
         cluster.start(2)
         cluster.run { cluster[2].refusal == .gone }
@@ -37,8 +38,8 @@ import Testing
         cluster.run(seconds: 2)
         cluster.loseForGood([3, 4, 5])
         cluster.world.network.healAll()
-        #expect(try cluster.recoverFully([3, 4, 5]).partitions.map(\.node) == [2, 2, 2])
-        #expect(try cluster.readPair(at: 1) == [2, 2])
+        expect(try cluster.recoverFully([3, 4, 5]).partitions.map(\.node) == [2, 2, 2])
+        expect(try cluster.readPair(at: 1) == [2, 2])
         cluster.settle()
         #expect(cluster.voters == [[1, 2], [1, 2], [1, 2]])
         cluster.finish()
@@ -58,8 +59,8 @@ import Testing
         cluster.start(1)
         let report = try cluster.recoverFully([2, 3])
         #expect(report.partitions[1].lastWrite == kept)
-        #expect(try cluster.readPair(at: 1) == [1, 1])
-        #expect(try cluster.commit(3, at: 1) > lost.advanced(by: .seconds(60)))
+        expect(try cluster.readPair(at: 1) == [1, 1])
+        expect(try cluster.commit(3, at: 1) > lost.advanced(by: .seconds(60)))
         cluster.finish()
     }
 
@@ -92,9 +93,9 @@ import Testing
         cluster.run(seconds: 0.1)
         cluster.loseForGood([2, 3])
         try cluster.recoverFully([2, 3])
-        #expect(try cluster.readPair(at: 1) == (lostHalf == 0 ? [1, 2] : [2, 1]))
+        expect(try cluster.readPair(at: 1) == (lostHalf == 0 ? [1, 2] : [2, 1]))
         try cluster.commit(3, at: 1)
-        #expect(try cluster.readPair(at: 1) == [3, 3])
+        expect(try cluster.readPair(at: 1) == [3, 3])
         cluster.finish()
     }
 
@@ -118,9 +119,9 @@ import Testing
         let report = try cluster.recoverFully(lost, at: survivor)
         let affected = voters.indices.filter { voters[$0].count(where: lost.contains) >= 2 }
         #expect(report.partitions.map(\.id) == affected.map { UInt64($0 + 1) })
-        #expect(try cluster.loop(survivor).store.term(of: StoreLoop.metaPartition)?.era == 0)
-        #expect(try cluster.readPair(at: survivor) == [1, 1])
-        #expect(try cluster.commit(2, at: survivor) > before.advanced(by: .seconds(60)))
+        expect(try cluster.loop(survivor).store.term(of: StoreLoop.metaPartition)?.era == 0)
+        expect(try cluster.readPair(at: survivor) == [1, 1])
+        expect(try cluster.commit(2, at: survivor) > before.advanced(by: .seconds(60)))
         cluster.finish()
     }
 
@@ -133,8 +134,8 @@ import Testing
         cluster.kill(3)
         let report = try cluster.recover([2, 3]).get()
         #expect(report.state == .planned)
-        #expect(try cluster.recover([2, 3]).get() == report)
-        #expect(try cluster.recover([2, 3], code: "00000000").reason.contains("not that of the present report"))
+        expect(try cluster.recover([2, 3]).get() == report)
+        expect(try cluster.recover([2, 3], code: "00000000").reason.contains("not that of the present report"))
         cluster.finish()
         #expect(cluster.voters == [[1, 2, 3], [1, 2, 3], [1, 2, 3]])
     }
@@ -146,9 +147,9 @@ import Testing
         cluster.kill(3)
         let report = try cluster.recover([2, 3]).get()
         cluster.start(2)
-        #expect(try cluster.write(7, at: 1))
+        expect(try cluster.write(7, at: 1))
         cluster.kill(2)
-        #expect(try cluster.recover([2, 3], code: report.code).reason.contains("not that of the present report"))
+        expect(try cluster.recover([2, 3], code: report.code).reason.contains("not that of the present report"))
     }
 
     @Test("It is refused while any survivor hears a lost node")
@@ -156,19 +157,19 @@ import Testing
         let cluster = ScriptedCluster.withoutClients(nodes: 5)
         cluster.loseForGood([4, 5])
         cluster.world.network.cut(NodeID(3), NodeID(1))
-        #expect(try cluster.recover([3, 4, 5]).reason.hasPrefix("Node 3 is running: node 2 hears it."))
-        #expect(try cluster.recover([1, 4, 5]).reason.hasPrefix("Node 1 is running"))
-        #expect(try cluster.loop(1).goneNodes.isEmpty)
+        expect(try cluster.recover([3, 4, 5]).reason.hasPrefix("Node 3 is running: node 2 hears it."))
+        expect(try cluster.recover([1, 4, 5]).reason.hasPrefix("Node 1 is running"))
+        expect(try cluster.loop(1).goneNodes.isEmpty)
     }
 
     @Test("It is refused if no majority is lost, and if a node is down but not named")
     func wrongNodes() throws {
         let cluster = ScriptedCluster.withoutClients(nodes: 3)
         cluster.kill(3)
-        #expect(try cluster.recover([3]).reason.contains("galactl node replace"))
+        expect(try cluster.recover([3]).reason.contains("galactl node replace"))
         cluster.kill(2)
-        #expect(try cluster.recover([3]).reason.hasPrefix("Node 2 does not respond."))
-        #expect(try cluster.recover([2, 9]) == .failure(OrderFailure(outcome: .notFound("Node 1 knows no node 9."))))
+        expect(try cluster.recover([3]).reason.hasPrefix("Node 2 does not respond."))
+        expect(try cluster.recover([2, 9]) == .failure(OrderFailure(outcome: .notFound("Node 1 knows no node 9."))))
     }
 
     @Test("It is refused if a partition has no survivor")
@@ -179,6 +180,6 @@ import Testing
         cluster.loseForGood([2, 3])
         cluster.lose(1, .lostData) { $0.engineDisk = MemoryDisk() }
         cluster.start(1)
-        #expect(try cluster.recover([2, 3]).reason.contains("galactl backup restore"))
+        expect(try cluster.recover([2, 3]).reason.contains("galactl backup restore"))
     }
 }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -18,8 +19,8 @@ import Testing
         try cluster.put(1, at: (0..<250).map { [KeySpace.domain, $0, 9, 9] })
         cluster.run { cluster.world.systemPartitions.count == 6 && cluster.world.hasSettledPartitions }
         cluster.run(seconds: 2)
-        #expect(try bounds(cluster).count == 3)
-        #expect(try bounds(cluster).allSatisfy { $0[1] % 4 == 0 && $0[2] == 0 })
+        expect(try bounds(cluster).count == 3)
+        expect(try bounds(cluster).allSatisfy { $0[1] % 4 == 0 && $0[2] == 0 })
         cluster.finish()
     }
 
@@ -34,7 +35,7 @@ import Testing
             try cluster.loop(1).latest(of: keys[number % keys.count], patience: .seconds(5)) { _ in }
             cluster.run(seconds: 0.005)
         }
-        #expect(try bounds(cluster).count == (areSpread ? 1 : 0))
+        expect(try bounds(cluster).count == (areSpread ? 1 : 0))
         cluster.finish()
     }
 
@@ -47,6 +48,6 @@ import Testing
         }
         try cluster.put(1, at: (0..<220).map { [KeySpace.domain, 4, $0, 9] })
         cluster.run { cluster.world.systemPartitions.count == 4 && cluster.world.hasSettledPartitions }
-        #expect(try bounds(cluster) == [[KeySpace.domain, 4, 128]])
+        expect(try bounds(cluster) == [[KeySpace.domain, 4, 128]])
     }
 }

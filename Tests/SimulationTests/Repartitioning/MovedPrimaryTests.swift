@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -23,9 +24,9 @@ import Testing
         let cluster = try ScriptedCluster.withKeys()
         let request = try prepared(in: cluster)
         if merges { try cluster.merge(cluster.partition) } else { try cluster.split() }
-        #expect(try cluster.send(.commitOnce(request), to: parent).isWrongPartition)
+        expect(try cluster.send(.commitOnce(request), to: parent).isWrongPartition)
         _ = try cluster.send(.resolve(request.id, anchor: other, .rolledBack), to: cluster.partition)
-        #expect(try cluster.get(primary) == nil && cluster.get(other) == nil)
+        expect(try cluster.get(primary) == nil && cluster.get(other) == nil)
         cluster.finish()
     }
 
@@ -35,7 +36,7 @@ import Testing
         _ = try cluster.send(.commitOnce(prepared(in: cluster)), to: parent)
         if merges { try cluster.merge(cluster.partition) } else { try cluster.split() }
         cluster.run { cluster.stored(other, in: cluster.partition, at: 1) == .bytes([2]) }
-        #expect(try cluster.get(primary) == .counter(5))
+        expect(try cluster.get(primary) == .counter(5))
         cluster.finish()
     }
 }

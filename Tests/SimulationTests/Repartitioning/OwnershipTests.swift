@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -29,7 +30,7 @@ import Testing
             .scan(range, at: now, limit: ScanLimit()),
             .changes(ChangesRequest(range: range, after: .zero, through: now, limit: ScanLimit())),
         ]
-        for request in requests { #expect(try cluster.send(request, to: parent) == refusal, "\(request)") }
+        for request in requests { expect(try cluster.send(request, to: parent) == refusal, "\(request)") }
         cluster.releaseRows()
         cluster.finish()
     }
@@ -39,8 +40,8 @@ import Testing
         let cluster = try afterSplit()
         let counter = right + [0]
         let request = try cluster.addition(to: counter, in: parent, epoch: epoch)
-        #expect(try cluster.send(.commitOnce(request), to: parent) == refusal)
-        #expect(try cluster.get(counter) == nil)
+        expect(try cluster.send(.commitOnce(request), to: parent) == refusal)
+        expect(try cluster.get(counter) == nil)
         cluster.releaseRows()
         cluster.finish()
     }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -122,7 +123,7 @@ extension ScriptedCluster {
             deadline: later,
             draft: TransactionDraft(changes: keys.map { .init(key: $0, .put([2])) })
         )
-        #expect(try send(.prepare(prepare), to: owner.id) == .outcome(.prepared))
+        expect(try send(.prepare(prepare), to: owner.id) == .outcome(.prepared))
     }
 
     /// Returns a one-round commit that adds 5 to a counter, as a coordinator would send it to a partition.

@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
+import TestAssertions
 import Testing
 
 @testable import API
@@ -70,7 +71,7 @@ import Testing
         func expectRefused(_ key: TestAPIKey, except isExcepted: (Route, APIKit.Operation) -> Bool) async throws {
             let before = server.backend.contents
             for (route, operation) in routes where !isExcepted(route, operation) {
-                #expect(try await send(route, key).code == "forbidden", "\(route)")
+                expect(try await send(route, key).code == "forbidden", "\(route)")
             }
             #expect(server.backend.contents == before)
             #expect(server.store.state.withLockedValue { $0.values.isEmpty })
@@ -87,7 +88,7 @@ import Testing
                 for (route, _) in scene.routes where allowed.contains(route.description) {
                     // The bodies of the two POST routes are not valid.
                     let expected = route.method == .post ? [422] : [200, 204]
-                    #expect(try await expected.contains(scene.send(route, key).status), "\(route)")
+                    expect(try await expected.contains(scene.send(route, key).status), "\(route)")
                 }
             }
         }
@@ -109,7 +110,7 @@ import Testing
             let scoped = Self.routesOfScopes.values.joined().filter { $0 != "POST /v1/check-ins" }
             let before = scene.server.backend.contents
             for (route, _) in scene.routes where scoped.contains(route.description) {
-                #expect(try await scene.send(route, key).code == "not-found", "\(route)")
+                expect(try await scene.send(route, key).code == "not-found", "\(route)")
             }
             let refused = try await client.send(.post, "/v1/check-ins", key.headers, body: scan)
             #expect(refused.json["result"].string == "wrong-event")
@@ -137,7 +138,7 @@ import Testing
             let before = scene.server.backend.contents
             for (route, operation) in scene.routes where !operation.keyScopes.isEmpty {
                 // A route may validate its body first.
-                #expect(try await [403, 422].contains(scene.send(route, foreign).status), "\(route)")
+                expect(try await [403, 422].contains(scene.send(route, foreign).status), "\(route)")
             }
             #expect(scene.server.backend.contents == before)
         }

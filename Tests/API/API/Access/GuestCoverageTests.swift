@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -49,7 +50,7 @@ import Testing
                         body: body ?? "{}"
                     )
                 }
-                #expect(try await send("\(guest)").status == send("5").status, "\(row)")
+                expect(try await send("\(guest)").status == send("5").status, "\(row)")
                 guard body != nil else { continue }
                 let accepted = try await send(account)
                 #expect(accepted.status < 300, "\(row): \(accepted.text)")
@@ -60,11 +61,11 @@ import Testing
     @Test func everyTableWithATypedNameOrAddressIsErasedWithItsGuestUser() async throws {
         try await GuestScene.run { scene in
             let guest = try await scene.donation(scene.history(scene.visit())["donation"] ?? "").donor
-            #expect(try await !scene.tables(containing: "Vera Verity").contains(Table.users.rawValue))
-            #expect(try await scene.send(.delete, "/v1/users/\(guest)", scene.client.token).status == 204)
+            expect(try await !scene.tables(containing: "Vera Verity").contains(Table.users.rawValue))
+            expect(try await scene.send(.delete, "/v1/users/\(guest)", scene.client.token).status == 204)
             try await scene.runJobs()
-            #expect(try await scene.tables(containing: GuestScene.address) == [])
-            #expect(try await scene.tables(containing: "Vera Verity") == [PersonalDataWorld.receiptsTable])
+            expect(try await scene.tables(containing: GuestScene.address) == [])
+            expect(try await scene.tables(containing: "Vera Verity") == [PersonalDataWorld.receiptsTable])
         }
     }
 }

@@ -4,6 +4,7 @@ import HTTPTypes
 import HummingbirdTesting
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -48,7 +49,7 @@ import Testing
             try await scene.answerAll("decline")
             let entry = "/v1/meetings/\(scene["meeting"])/attendees/\(scene["attendee"])/rsvp"
             try await scene.send(.put, entry, #"{"answer": "accepted"}"#)
-            #expect(try await ConsentCrawl(scene).found == [:])
+            expect(try await ConsentCrawl(scene).found == [:])
         }
     }
 }

@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -27,12 +28,12 @@ import Testing
                 for item in page["items"].array ?? [] {
                     let choice = ["kind": item["kind"].string ?? "", "id": item["id"].string ?? ""]
                     kinds.append(item["kind"].string ?? "")
-                    #expect(try await client.post(Self.accept, strings: choice, as: other).status == 404)
+                    expect(try await client.post(Self.accept, strings: choice, as: other).status == 404)
                     _ = try await client.post(ConsentScene.invitations + "/decline", strings: choice, as: other)
                 }
             }
             #expect(kinds == ["membership", "engagement", "meeting", "ticket", "ticket"])
-            #expect(try await scene.openKinds() == kinds)
+            expect(try await scene.openKinds() == kinds)
         }
     }
 
@@ -48,9 +49,9 @@ import Testing
         try await ConsentScene.run { scene in
             for kind in [Invitation.Kind.membership, .ticket] { try await scene.invite(kind) }
             for (step, kinds) in [("/hide", []), ("/show", ["membership", "ticket", "ticket"])] {
-                #expect(try await scene.api.client.send(.post, scene.api.organization + step).status < 300)
+                expect(try await scene.api.client.send(.post, scene.api.organization + step).status < 300)
                 try await scene.api.pass()
-                #expect(try await scene.openKinds() == kinds)
+                expect(try await scene.openKinds() == kinds)
             }
         }
     }
@@ -59,11 +60,11 @@ import Testing
     func thePageAnswersAnInvitation(step: String) async throws {
         try await ConsentScene.run { scene in
             try await scene.invite(.membership)
-            #expect(try await scene.api.list("consent", "/v1/organizations", as: scene.zelda) == ["invited"])
+            expect(try await scene.api.list("consent", "/v1/organizations", as: scene.zelda) == ["invited"])
             let browser = try await scene.browser(ConsentScene.username)
             let page = try await browser.open("/me/invitations")
             #expect(page.text.contains("Helping Hands You were added to this team."))
-            #expect(try await browser.send(page.form(), ["step": step]).text.contains("You have no open invitations."))
+            expect(try await browser.send(page.form(), ["step": step]).text.contains("You have no open invitations."))
             let left = try await scene.api.list("consent", "/v1/organizations", as: scene.zelda)
             #expect(left == (step == "accept" ? ["accepted"] : []))
         }
@@ -73,9 +74,9 @@ import Testing
         try await ConsentScene.run { scene in
             try await scene.invite(.ticket)
             try await scene.answerAll("decline")
-            #expect(try await scene.api.list("status", "/v1/users/me/tickets", as: scene.zelda) == ["refunded"])
-            #expect(try await scene.api.list("status", "/v1/users/me/tickets", as: scene.api.rita) == ["valid"])
-            #expect(try await Self.guestNames(scene) == ["Name of rita"])
+            expect(try await scene.api.list("status", "/v1/users/me/tickets", as: scene.zelda) == ["refunded"])
+            expect(try await scene.api.list("status", "/v1/users/me/tickets", as: scene.api.rita) == ["valid"])
+            expect(try await Self.guestNames(scene) == ["Name of rita"])
         }
     }
 
@@ -84,14 +85,14 @@ import Testing
             try await scene.invite(.ticket)
             let (api, choice) = (scene.api, ["kind": "ticket", "id": scene["ticket"]])
             api.server.backend.level = .realMoney
-            #expect(
+            expect(
                 try await api.client.post(Self.accept, strings: choice, as: scene.zelda).code == "upgrade-not-finished"
             )
             api.server.backend.level = .consent
-            #expect(try await api.client.post(Self.accept, strings: choice, as: scene.zelda).status == 204)
-            #expect(try await Self.guestNames(scene) == [ConsentScene.name])
+            expect(try await api.client.post(Self.accept, strings: choice, as: scene.zelda).status == 204)
+            expect(try await Self.guestNames(scene) == [ConsentScene.name])
             try await scene.pass(scene["ticket"], from: scene.zelda, to: "alan")
-            #expect(try await Self.guestNames(scene) == [])
+            expect(try await Self.guestNames(scene) == [])
         }
     }
 
@@ -104,9 +105,9 @@ import Testing
                 try await scene.send(.post, "/v1/reservations", place, as: api.client.user("buyer\(number)"))
             }
             try await scene.invite(.ticket)
-            #expect(try await api.get("/v1/events/\(event)/analytics", as: api.mia).json["ages"].array == [])
+            expect(try await api.get("/v1/events/\(event)/analytics", as: api.mia).json["ages"].array == [])
             try await scene.answerAll("accept")
-            #expect(try await api.get("/v1/events/\(event)/analytics", as: api.mia).json["ages"].array?.count == 1)
+            expect(try await api.get("/v1/events/\(event)/analytics", as: api.mia).json["ages"].array?.count == 1)
         }
     }
 
@@ -138,8 +139,8 @@ import Testing
             let donors = try await api.get(api.organization + "/donors", as: api.mia).json["items"].array
             let contact = try #require(donors?.first?["donor"]["id"].string)
             let statement = "\(api.organization)/contacts/\(contact)/statement?year=2020"
-            #expect(try await api.get(statement, as: api.mia).status == 200)
-            #expect(try await api.client.send(.get, statement).status == 403)
+            expect(try await api.get(statement, as: api.mia).status == 200)
+            expect(try await api.client.send(.get, statement).status == 403)
         }
     }
 

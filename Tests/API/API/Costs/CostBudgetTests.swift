@@ -3,6 +3,7 @@ import DomainHarness
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -128,7 +129,7 @@ import Testing
             let begun = try await world.post(path + "/confirm")
             #expect(begun.status == 202, "\(begun.text)")
         }
-        #expect(try await world.offline() == 2_010_000)
+        expect(try await world.offline() == 2_010_000)
     }
 
     /// Returns a user with a confirmed address and money in their wallet.

@@ -1,5 +1,6 @@
 import HTTPTypes
 import NIOCore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -39,10 +40,10 @@ import Testing
                 let answer = try await client.send(.get, path, [.lastEventID: "no id"])
                 #expect(answer.status == (path.contains("events") ? 404 : 422))
             }
-            #expect(try await client.send(.delete, "/v1/kv/%zz").status == 400)
-            #expect(try await client.send(.get, "/readyz?%zz").status == 400)
+            expect(try await client.send(.delete, "/v1/kv/%zz").status == 400)
+            expect(try await client.send(.get, "/readyz?%zz").status == 400)
             // A method that only some servers support is not a server error.
-            #expect(try await client.send(query, "/v1/events").status == 405)
+            expect(try await client.send(query, "/v1/events").status == 405)
         }
     }
 
@@ -76,7 +77,7 @@ import Testing
             let paths = try await client.send(.get, "/openapi.json").json["paths"]
             let security = paths["/v1/organizations/{id}/gifts"]["get"]["security"].array ?? []
             #expect(security.compactMap { $0["apiKey"].array } == [[.string("gifts:read")]])
-            #expect(try await client.send(.get, "/docs").text.contains("with the scope <code>gifts:read</code>"))
+            expect(try await client.send(.get, "/docs").text.contains("with the scope <code>gifts:read</code>"))
         }
     }
 

@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -25,7 +26,7 @@ import Testing
                 0x04, 0x10, 0x11, 0x21, 0x28, 0x2A, 0x2E, 0x33, 0x3B, 0x40, 0x41, 0x43, 0x44, 0x47, 0x63, 0x78,
             ]
             #expect(expected.subtracting(world.markedTables) == [])
-            #expect(try await Self.markedPages(world).count > 2)
+            expect(try await Self.markedPages(world).count > 2)
 
             let answer = try await world.deleteAccount()
             try #require(answer.status == 204, "\(answer.text)")
@@ -42,14 +43,14 @@ import Testing
             #expect(after.map { $0["amount"] } == before.map { $0["amount"] })
             let own = try await world.client.send(.get, "/v1/events/\(history.ownEvent)")
             #expect(own.json["status"].string == "closed")
-            #expect(try await world.ids(in: "/v1/events/\(world.event)/waitlist", as: world.organizer) == [])
+            expect(try await world.ids(in: "/v1/events/\(world.event)/waitlist", as: world.organizer) == [])
 
             let charges = world.count(in: .payments)
             try await world.runJobs(after: .seconds(40 * 86_400))
             #expect(world.count(in: .payments) == charges)
-            #expect(try await Self.status(world) == "finished")
+            expect(try await Self.status(world) == "finished")
             #expect(world.markedTables == [World.receiptsTable, World.payoutsTable])
-            #expect(try await world.client.send(.get, "/v1/jobs?status=dead").json["items"].array == [])
+            expect(try await world.client.send(.get, "/v1/jobs?status=dead").json["items"].array == [])
             try await world.expectValid()
         }
     }
@@ -112,20 +113,20 @@ import Testing
     @Test func theUserCannotReturnAndTheNameIsFreeAgain() async throws {
         try await World.run { world in
             let client = world.client
-            #expect(try await world.deleteAccount(password: "another").code == "wrong-password")
-            #expect(try await world.deleteAccount().status == 204)
+            expect(try await world.deleteAccount(password: "another").code == "wrong-password")
+            expect(try await world.deleteAccount().status == 204)
 
-            #expect(try await client.send(.get, "/v1/users/me", as: world.zelda).status == 401)
-            #expect(try await client.refresh(world.zelda.refreshToken).status == 401)
-            #expect(try await client.login(World.username, World.password).status == 401)
-            #expect(try await client.send(.get, "/v1/users/\(world.zelda.id)").status == 404)
+            expect(try await client.send(.get, "/v1/users/me", as: world.zelda).status == 401)
+            expect(try await client.refresh(world.zelda.refreshToken).status == 401)
+            expect(try await client.login(World.username, World.password).status == 401)
+            expect(try await client.send(.get, "/v1/users/\(world.zelda.id)").status == 404)
             #expect(world.markedTables == [])
 
             let successor = try await client.user(World.username)
-            #expect(try await client.send(.delete, "/v1/users/\(world.zelda.id)").status == 204)
+            expect(try await client.send(.delete, "/v1/users/\(world.zelda.id)").status == 204)
             try await world.runJobs(after: .seconds(700))
-            #expect(try await client.send(.get, "/v1/users/me", as: successor).status == 200)
-            #expect(try await client.send(.delete, "/v1/users/5").status == 404)
+            expect(try await client.send(.get, "/v1/users/me", as: successor).status == 200)
+            expect(try await client.send(.delete, "/v1/users/5").status == 404)
         }
     }
 
@@ -138,7 +139,7 @@ import Testing
             let gift = world.gift(500, to: own, card: "tok_late")
             let slow = try await World.post(world.client, "/v1/donations", gift, as: world.organizer)
             try #require(slow.status == 202, "\(slow.text)")
-            #expect(try await world.deleteAccount().code == "open-payment")
+            expect(try await world.deleteAccount().code == "open-payment")
         }
     }
 
@@ -147,8 +148,8 @@ import Testing
             let (client, zelda) = (world.client, world.zelda)
             func expectRefusal(_ code: String, sourceLocation: SourceLocation = #_sourceLocation) async throws {
                 let before = world.server.backend.contents
-                #expect(try await world.deleteAccount().code == code, sourceLocation: sourceLocation)
-                #expect(try await client.send(.delete, "/v1/users/\(zelda.id)").code == code)
+                expect(try await world.deleteAccount().code == code, sourceLocation: sourceLocation)
+                expect(try await client.send(.delete, "/v1/users/\(zelda.id)").code == code)
                 #expect(world.server.backend.contents == before, sourceLocation: sourceLocation)
             }
 
@@ -176,8 +177,8 @@ import Testing
             world.server.backend.level = 2
             try await expectRefusal("upgrade-not-finished")
             world.server.backend.level = .realMoney
-            #expect(try await world.deleteAccount().status == 204)
-            #expect(try await client.send(.delete, "/v1/users/\(world.organizer.id)").code == "last-owner")
+            expect(try await world.deleteAccount().status == 204)
+            expect(try await client.send(.delete, "/v1/users/\(world.organizer.id)").code == "last-owner")
         }
     }
 
@@ -191,14 +192,14 @@ import Testing
             let intent = try #require(payment.record.intent)
             let dispute = try #require(world.sandbox.dispute(intent))
             try await world.server.platform.disputes.heard(ofDispute: dispute)
-            #expect(try await world.deleteAccount().code == "debt-remains")
+            expect(try await world.deleteAccount().code == "debt-remains")
 
             let order = #"{"currency": "USD", "reason": "Uncollectable"}"#
             let uri = "/v1/users/\(world.zelda.id)/debt/write-off"
-            #expect(try await world.client.send(.post, uri, [.idempotencyKey: "k"], body: order).status == 201)
+            expect(try await world.client.send(.post, uri, [.idempotencyKey: "k"], body: order).status == 201)
             let export = try await world.client.send(.get, "/v1/users/me/export", as: world.zelda).json
             #expect(export["disputes"].array?.count == 1 && export["debtSettlements"].array?.count == 1)
-            #expect(try await world.deleteAccount().status == 204)
+            expect(try await world.deleteAccount().status == 204)
             try await world.expectValid()
         }
     }
@@ -213,9 +214,9 @@ import Testing
                 #"{"url": "https://example.org/"}"#,
                 as: world.zelda
             )
-            #expect(try await client.send(.post, "/v1/users/\(world.zelda.id)/block").status < 300)
+            expect(try await client.send(.post, "/v1/users/\(world.zelda.id)/block").status < 300)
 
-            #expect(try await client.send(.delete, "/v1/users/\(world.zelda.id)").status == 204)
+            expect(try await client.send(.delete, "/v1/users/\(world.zelda.id)").status == 204)
             try await world.runJobs()
             let webhook = try await client.send(.get, "/v1/webhooks/\(hook)", as: world.organizer)
             #expect(webhook.json["status"].string == "disabled")
@@ -243,7 +244,7 @@ import Testing
             let held = try #require(backend.contents.first { $0.key.starts(with: prefix) && $0.key[12] == 34 })
             backend.damage(held.key, nil)
             try await world.runJobs()
-            #expect(try await world.deleteAccount().status == 204)
+            expect(try await world.deleteAccount().status == 204)
             #expect(world.markedTables == [0x40])
 
             backend.damage(held.key, held.entry.content)
@@ -295,7 +296,7 @@ import Testing
             world.server.backend.settle()
             try await world.runJobs(after: .seconds(60))
 
-            #expect(try await Self.status(world) == "erased")
+            expect(try await Self.status(world) == "erased")
             #expect(world.markedTables == [World.receiptsTable])
             #expect(world.server.backend.contents.count { $0.key[3] == World.receiptsTable } == count)
             try await world.expectValid()
@@ -306,7 +307,7 @@ import Testing
         try await World.run { world in
             // As on another node, which has not read the revocation yet.
             _ = try await world.data.beginErasure(of: world.zeldaID, by: world.zeldaID)
-            #expect(try await world.data.continueErasure(of: world.zeldaID))
+            expect(try await world.data.continueErasure(of: world.zeldaID))
 
             let late = #", "message": "Late, Zelda""#
             for (uri, body) in [
@@ -323,7 +324,7 @@ import Testing
             #expect(world.markedTables == [0x43])
             try await world.runJobs(after: Erasure.settlingTime + .seconds(5))
             #expect(world.markedTables == [])
-            #expect(try await Self.status(world) == "finished")
+            expect(try await Self.status(world) == "finished")
         }
     }
 
@@ -332,8 +333,8 @@ import Testing
     @Test func aUserDownloadsTheirDataAndDeletesTheirAccount() async throws {
         try await World.run { world in
             let browser = try await world.browser(World.username)
-            #expect(try await browser.open("/me/data").html.contains("/me/data/export.json"))
-            #expect(try await browser.open("/me/data/export.json").html.contains(World.email))
+            expect(try await browser.open("/me/data").html.contains("/me/data/export.json"))
+            expect(try await browser.open("/me/data/export.json").html.contains(World.email))
 
             let form = try await browser.open("/me/data/delete").form()
             let wrong = try await browser.send(form, ["password": "another"])
@@ -353,18 +354,18 @@ import Testing
         try await World.run { world in
             let page = "/console/personal-data/\(world.zelda.id)"
             for address in [page, page + "/export.json"] {
-                #expect(try await world.browser("amelie").open(address).status == 403)
+                expect(try await world.browser("amelie").open(address).status == 403)
             }
             let browser = try await world.browser("admin", password: "secret")
             let search = try await browser.open("/console/personal-data").form()
-            #expect(try await browser.send(search, ["user": "nobody"]).text.contains("There is no such user"))
+            expect(try await browser.send(search, ["user": "nobody"]).text.contains("There is no such user"))
             let found = try await browser.send(search, ["user": World.username])
             #expect(found.address == page && found.text.contains("Data of \(World.name)"))
-            #expect(try await browser.open(page + "/export.json").html.contains(World.email))
+            expect(try await browser.open(page + "/export.json").html.contains(World.email))
 
-            #expect(try await browser.send(found.form()).text.contains("Tick the box"))
-            #expect(try await browser.send(found.form(), ["confirm": "on"]).text.contains("is erased"))
-            #expect(try await browser.send(search, ["user": world.zelda.id]).text.contains("is erased"))
+            expect(try await browser.send(found.form()).text.contains("Tick the box"))
+            expect(try await browser.send(found.form(), ["confirm": "on"]).text.contains("is erased"))
+            expect(try await browser.send(search, ["user": world.zelda.id]).text.contains("is erased"))
         }
     }
 }

@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -46,7 +47,7 @@ extension DonorWorld {
             let mails = world.mails("tickets")
             #expect(mails.count == (isConfirmed ? 20 : 9))
             #expect(mails.allSatisfy { $0.text.contains("List-Unsubscribe:") })
-            #expect(try await world.quotas()["delayedMails"].int == (isConfirmed ? 10 : 21))
+            expect(try await world.quotas()["delayedMails"].int == (isConfirmed ? 10 : 21))
         }
     }
 
@@ -57,7 +58,7 @@ extension DonorWorld {
             let guest = try #require(held.json["userId"].string, "\(held.text)")
             let body = #"{\#(places), "complimentary": true, "userId": "\#(guest)"}"#
             for _ in 0..<30 { _ = try await scene.make("/v1/reservations", body, scene.organizer.accessToken) }
-            #expect(try await scene.mails().count == 10)
+            expect(try await scene.mails().count == 10)
         }
     }
 
@@ -68,7 +69,7 @@ extension DonorWorld {
             try await world.confirm(vera, "vera")
             try await world.giveTickets(to: vera.id)
             if isBlocked {
-                #expect(try await world.client.send(.post, "/v1/users/\(world.tess.id)/block").status < 300)
+                expect(try await world.client.send(.post, "/v1/users/\(world.tess.id)/block").status < 300)
             }
             try await world.runJobs(after: .seconds(86_401))
             #expect(world.mails("tickets").count == (isBlocked ? 20 : 30))
@@ -96,7 +97,7 @@ extension DonorWorld {
             try await world.runJobs()
             #expect(world.mails("offline-gift-receipt").count == 20 && refusals.count == 10)
             #expect(refusals.allSatisfy { $0.code == "daily-limit-reached" && $0.text.contains("confirm your e-mail") })
-            #expect(try await world.quotas()["usedMails"].int == 20)
+            expect(try await world.quotas()["usedMails"].int == 20)
         }
     }
 
@@ -114,7 +115,7 @@ extension DonorWorld {
                 )
             }
             #expect(codes.compactMap { $0 } == ["daily-limit-reached"])
-            #expect(try await world.quotas()["usedMails"].int == 20)
+            expect(try await world.quotas()["usedMails"].int == 20)
         }
     }
 
@@ -130,13 +131,13 @@ extension DonorWorld {
             }
             let topUp = #"{"amount": 500, "currency": "USD", "source": "tok_ok"}"#
             _ = try await scene.make("/v1/wallet/top-ups", topUp, olga.accessToken)
-            #expect(try await receipts(afterGiving: Array(repeating: scene.gift(1, wallet), count: 30)) == 20)
-            #expect(try await receipts(afterGiving: [scene.gift()]) == 21)
+            expect(try await receipts(afterGiving: Array(repeating: scene.gift(1, wallet), count: 30)) == 20)
+            expect(try await receipts(afterGiving: [scene.gift()]) == 21)
             try await scene.server.users.accounts.confirm(
                 FoldedAddress("olga@example.org"),
                 of: #require(UserID(olga.id))
             )
-            #expect(try await receipts(afterGiving: [scene.gift(1, wallet)]) == 22)
+            expect(try await receipts(afterGiving: [scene.gift(1, wallet)]) == 22)
         }
     }
 
@@ -144,10 +145,10 @@ extension DonorWorld {
         try await DonorWorld.run { world in
             let vera = try await world.client.user("vera")
             let path = world.root + "/members/\(vera.id)"
-            #expect(try await world.client.send(.put, path, as: world.tess, body: #"{"role": "owner"}"#).status < 300)
+            expect(try await world.client.send(.put, path, as: world.tess, body: #"{"role": "owner"}"#).status < 300)
             try await world.runJobs()
             #expect(world.mails("owner-added").count == 2)
-            #expect(try await world.quotas()["usedMails"].int == 1)
+            expect(try await world.quotas()["usedMails"].int == 1)
         }
     }
 
@@ -172,10 +173,10 @@ extension DonorWorld {
             try await world.runJobs()
             #expect(world.outside.mails.count { $0.recipient.hasPrefix("g") } == 1_000)
 
-            #expect(try await world.client.send(.post, world.root + "/approve").status < 300)
+            expect(try await world.client.send(.post, world.root + "/approve").status < 300)
             let rows = (0..<30).map { "D\($0),d\($0)@example.net,5,2024-05-01\n" }
             try await world.finish(world.upload(("name,email,amount,date\n" + rows.joined()).utf8))
-            #expect(try await world.post(world.root + "/statement-mailings", #"{"year": 2024}"#).status < 300)
+            expect(try await world.post(world.root + "/statement-mailings", #"{"year": 2024}"#).status < 300)
             for _ in 0..<5 { try await world.runJobs(after: .seconds(2)) }
             #expect(world.outside.mails.count { $0.recipient.hasPrefix("d") } == 30)
             let usage = try await world.quotas()

@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -13,9 +14,9 @@ import Testing
         let server = try await TestServer()
         try await server.browse { browser async throws in
             try await browser.signUp("ada")
-            #expect(try await browser.open("/me/inbox").text.contains("No messages yet"))
+            expect(try await browser.open("/me/inbox").text.contains("No messages yet"))
             try await server.platform.work.workers.drain()
-            #expect(try await browser.open("/me/wallet").html.contains("(1<span class=\"hidden\"> unread"))
+            expect(try await browser.open("/me/wallet").html.contains("(1<span class=\"hidden\"> unread"))
             let inbox = try await browser.open("/me/inbox")
             #expect(inbox.html.contains("<a href=\"/me/settings\">Welcome") && inbox.html.contains(">New<"))
 
@@ -27,7 +28,7 @@ import Testing
             #expect(marked.html.ranges(of: ">New<").count == 1 && marked.html.contains("(1<span"))
             let read = try await browser.send(marked.form())
             #expect(!read.html.contains(">New<") && !read.html.contains(" unread"))
-            #expect(try await browser.send(inbox.form(), ["upTo": "5"]).status == 422)
+            expect(try await browser.send(inbox.form(), ["upTo": "5"]).status == 422)
         }
     }
 }

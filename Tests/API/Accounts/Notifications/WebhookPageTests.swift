@@ -1,4 +1,5 @@
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -9,7 +10,7 @@ import Testing
     @Test func aNewWebhookShowsItsSecretOnce() async throws {
         try await CharityWorld.run { world in
             let (browser, home) = (try await world.browser(world.owner), "/organizations/\(world.organization)")
-            #expect(try await browser.open(home + "/notifications").html.contains(home + "/webhooks"))
+            expect(try await browser.open(home + "/notifications").html.contains(home + "/webhooks"))
             var form = try await browser.open(home + "/webhooks").form()
             #expect(form.fields["event.updated"] == "on" && form.fields["payout.paid"] == nil)
             form.fields = form.fields.filter { $0.value != "on" }
@@ -35,12 +36,12 @@ import Testing
             func press(_ step: String, delivery: String = "") async throws -> String {
                 try await browser.send(browser.open(path).form(), ["step": step, "delivery": delivery]).text
             }
-            #expect(try await browser.open("/organizations/\(world.owner.id)/webhooks/\(id)").status == 404)
-            #expect(try await press("test").contains("webhook.test"))
+            expect(try await browser.open("/organizations/\(world.owner.id)/webhooks/\(id)").status == 404)
+            expect(try await press("test").contains("webhook.test"))
             try await world.runJobs()
             let delivery = try #require(try await world.get(uri + "/deliveries").json["items"][0]["id"].string)
-            #expect(try await browser.open(path).text.contains("Send again"))
-            #expect(try await press("resend", delivery: delivery).contains("Next attempt"))
+            expect(try await browser.open(path).text.contains("Send again"))
+            expect(try await press("resend", delivery: delivery).contains("Next attempt"))
 
             var form = try await browser.open(path).form()
             let ticked = form.fields.removeValue(forKey: "event.updated")
@@ -48,11 +49,11 @@ import Testing
             form = try await browser.send(form, ["url": Self.url + "2"]).form()
             let changed = try await world.get(uri).json
             #expect(changed["url"].string == Self.url + "2" && changed["events"].array == nil)
-            #expect(try await browser.send(form, ["step": "secret"]).text.contains("whsec_"))
-            #expect(try await browser.send(form, ["step": "secret"]).status == 412)
-            #expect(try await press("disable").contains("Webhook Disabled"))
-            #expect(try await press("enable").contains("Webhook Enabled"))
-            #expect(try await press("delete").contains("You have no webhooks."))
+            expect(try await browser.send(form, ["step": "secret"]).text.contains("whsec_"))
+            expect(try await browser.send(form, ["step": "secret"]).status == 412)
+            expect(try await press("disable").contains("Webhook Disabled"))
+            expect(try await press("enable").contains("Webhook Enabled"))
+            expect(try await press("delete").contains("You have no webhooks."))
         }
     }
 }

@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -41,16 +42,16 @@ import Testing
             }
             let others = Array(numbers.values) + [gift["receiptNumber"].string, refund.json["id"].string]
             for number in others.compactMap(\.self) {
-                #expect(
+                expect(
                     try await scene.giftAmounts("prefix=true&q=\(number)") == (isAnonymous ? [] : [amount]),
                     "\(number)"
                 )
             }
-            #expect(try await scene.giftAmounts("prefix=true&q=%23\(id.prefix(2))%20\(id.dropFirst(2))") == [amount])
-            #expect(
+            expect(try await scene.giftAmounts("prefix=true&q=%23\(id.prefix(2))%20\(id.dropFirst(2))") == [amount])
+            expect(
                 try await scene.giftAmounts("prefix=true&q=\(id)&donorId=\(payer)") == (isAnonymous ? [] : [amount])
             )
-            #expect(try await scene.get("/v1/organizations/\(payer)/gifts?prefix=true&q=\(id)")["items"].array == [])
+            expect(try await scene.get("/v1/organizations/\(payer)/gifts?prefix=true&q=\(id)")["items"].array == [])
         }
     }
 
@@ -70,7 +71,7 @@ import Testing
             ]
             for _ in 0..<2 {
                 for (query, amounts) in expected {
-                    #expect(try await scene.giftAmounts("limit=1&prefix=true&q=\(query)") == amounts, "\(query)")
+                    expect(try await scene.giftAmounts("limit=1&prefix=true&q=\(query)") == amounts, "\(query)")
                 }
                 try await scene.buildIndexes()
             }
@@ -86,11 +87,11 @@ import Testing
                 let all = try await world.items(list + "?limit=5")
                 #expect(all.count == 5)
                 for word in ["example", "xampl"] {
-                    #expect(try await world.items(list + "?limit=5&q=" + word) == all, "\(list) \(word)")
+                    expect(try await world.items(list + "?limit=5&q=" + word) == all, "\(list) \(word)")
                 }
             }
-            #expect(try await world.items("/gifts?limit=100&q=phone").count == 55)
-            #expect(try await world.items("/gifts?q=\(id)") == [])
+            expect(try await world.items("/gifts?limit=100&q=phone").count == 55)
+            expect(try await world.items("/gifts?q=\(id)") == [])
         }
     }
 
@@ -102,8 +103,8 @@ import Testing
             // No job runs meanwhile, as during an outage.
             try await scene.pass(3 * 86_400)
             try await scene.donate(800, key: "later")
-            #expect(try await scene.giftAmounts("from=\(day)&to=\(day)") == [700])
-            #expect(try await scene.giftAmounts("from=\(day.adding(days: 1))") == [800])
+            expect(try await scene.giftAmounts("from=\(day)&to=\(day)") == [700])
+            expect(try await scene.giftAmounts("from=\(day.adding(days: 1))") == [800])
         }
     }
 
@@ -125,7 +126,7 @@ import Testing
                 reads.append([])
                 for query in ["q=amelie@example.org", "q=xylo", "from=\(day)&to=\(day)"] {
                     let before = backend.rowsRead
-                    #expect(
+                    expect(
                         try await world.items("/gifts?prefix=true&\(query)").map { $0["amount"].int } == [77],
                         "\(query)"
                     )

@@ -3,6 +3,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -47,7 +48,7 @@ import Testing
                 T4,Cora Cedar,30,2024-03-08,Paid,
                 """
             let preview = try await upload(world, Self.header, rows)
-            #expect(try await standings(world, preview) == ["known", "replacing", "probably-known", "new"])
+            expect(try await standings(world, preview) == ["known", "replacing", "probably-known", "new"])
             #expect(preview.json["questions"].array == [] && warnings(preview) == ["probablyKnown", "replacing"])
 
             var (browser, page) = try await open(preview, world)
@@ -57,13 +58,13 @@ import Testing
             page.text.expect(has: "Import 1 gift")
             _ = try await browser.send(#require(form("confirm", in: page)))
             try await world.runJobs()
-            #expect(try await world.offline() == 9_000)
+            expect(try await world.offline() == 9_000)
 
             let again = try await upload(world, Self.header, rows, "")
-            #expect(try await standings(world, again) == ["known", "replacing", "known", "known"])
+            expect(try await standings(world, again) == ["known", "replacing", "known", "known"])
             try await world.finish(world.answerRows(again, [3: "book"]))
-            #expect(try await world.offline() == 11_500)
-            #expect(try await warnings(upload(world, Self.header, rows, "\n")) == [])
+            expect(try await world.offline() == 11_500)
+            expect(try await warnings(upload(world, Self.header, rows, "\n")) == [])
         }
     }
 
@@ -72,7 +73,7 @@ import Testing
             let (browser, page) = try await open(upload(world, "Name,Amount,Date", "Ada Alder,10,2024-05-02"), world)
             try await world.record(1_000, #", "donor": {"name": "Ada Alder"}"#)
             try await browser.send(#require(form("confirm", in: page))).text.expect(has: "Probably known")
-            #expect(try await world.offline() == 1_000)
+            expect(try await world.offline() == 1_000)
         }
     }
 
@@ -86,7 +87,7 @@ import Testing
                 "Ada Alder,10,2024-05-01\nA. Alder,10,2024-05-01",
                 ",10,2024-05-01"
             )
-            #expect(try await standings(world, preview) == ["probably-known", "new", "new"])
+            expect(try await standings(world, preview) == ["probably-known", "new", "new"])
             let refused = try await world.correctImport(preview, #"{"answers": [{"line": 2, "answer": "replace"}]}"#)
             #expect(refused.status == 422)
             let done = try await world.finish(preview)
@@ -101,9 +102,9 @@ import Testing
             let file =
                 Self.header + "\nch_1,,10,2024-03-01,Paid,\nch_2,Bo,5,2024-03-01,Paid,\nch_3,Bo,20,2024-03-01,Paid,"
             let preview = try await world.upload(file.utf8, to: other)
-            #expect(try await standings(world, preview) == ["known", "new", "new"])
+            expect(try await standings(world, preview) == ["known", "new", "new"])
             try await world.finish(preview)
-            #expect(try await [world.offline(), world.offline(of: other)] == [3_000, 2_500])
+            expect(try await [world.offline(), world.offline(of: other)] == [3_000, 2_500])
         }
     }
 
@@ -130,7 +131,7 @@ import Testing
             #expect(rows.map { $0["standing"].string } == ["known", "known", "new"])
             #expect(rows.allSatisfy { $0["gift"]["id"].string == nil })
             try await scene.create("/v1/imports/\(id)/confirm")
-            #expect(try await scene.items("/gifts?source=offline").map { $0["amount"].int } == [700])
+            expect(try await scene.items("/gifts?source=offline").map { $0["amount"].int } == [700])
         }
     }
 
@@ -149,7 +150,7 @@ import Testing
     @Test func aBanksLineForADepositIsProbablyKnown() async throws {
         try await TreasurerScene.run { scene in
             let cheques = try await [scene.cheque(10_000), scene.cheque(20_000)]
-            #expect(try await scene.deposit(cheques).status == 201)
+            expect(try await scene.deposit(cheques).status == 201)
             let file = "Name,Amount,Date\n,300,2031-03-10\nCheque deposit,300,2031-02-10\n"
             let id = try await scene.create(scene.uri + "/imports?eventId=\(scene.event)", file)
             let (browser, path) = (try await scene.browser(), "/organizations/\(scene.organization)/imports/\(id)")
@@ -158,7 +159,7 @@ import Testing
             page = try await browser.send(#require(form("rows", in: page)), ["answer-2": "skip"])
             _ = try await browser.send(#require(form("confirm", in: page)))
             try await scene.runJobs()
-            #expect(
+            expect(
                 try await scene.items("/gifts").map { $0["date"].string } == ["2031-03-05", "2031-03-05", "2031-02-10"]
             )
         }
@@ -179,12 +180,12 @@ import Testing
             page = try await browser.send(#require(form("funds", in: page)), Dictionary(uniqueKeysWithValues: choices))
             _ = try await browser.send(#require(form("confirm", in: page)))
             try await world.runJobs()
-            #expect(try await [world.offline(), world.offline(of: roof)] == [16_000, 20_000])
+            expect(try await [world.offline(), world.offline(of: roof)] == [16_000, 20_000])
 
             let second = try await world.upload(file, to: roof)
             #expect(second.json["plan"]["known"].int == 4 && second.json["plan"]["probablyKnown"].int == 4)
             try await world.finish(first, "undo")
-            #expect(try await world.items("/gifts") == [])
+            expect(try await world.items("/gifts") == [])
         }
     }
 
@@ -194,7 +195,7 @@ import Testing
             let bank = try await world.upload(DonorWorld.sampleExport("bank-own-name.csv"))
             #expect(warnings(bank) == ["columns"])
             try await open(bank, world).1.text.expect(has: "Does “Empfänger/Zahlungspflichtiger” hold the donors?")
-            #expect(
+            expect(
                 try await warnings(world.correctImport(bank, #"{"columns": {"date": 0, "name": 2, "amount": 3}}"#))
                     == []
             )
@@ -215,7 +216,7 @@ import Testing
             )
             #expect(warnings(preview) == ["refund"] && preview.json["rows"].int == 0)
             try await world.finish(world.correctImport(preview, #"{"otherAnswers": {"refund": "skip"}}"#))
-            #expect(try await world.offline() == 5_000)
+            expect(try await world.offline() == 5_000)
         }
     }
 
@@ -230,7 +231,7 @@ import Testing
                 T3,Donor 3,100,2024-03-03,Failed,
                 """
             let second = try await upload(world, Self.header, changes)
-            #expect(try await world.finish(second)["progress"]["updated"].int == 3)
+            expect(try await world.finish(second)["progress"]["updated"].int == 3)
             for later in [
                 "T1,Donor 1,100,2024-03-01,Paid,50", "T2,Cora Cedar,80,2024-03-02,Paid,",
                 "T3,Donor 3,100,2024-03-03,Paid,",
@@ -243,8 +244,8 @@ import Testing
                 try await world.finish(third, "undo")
             }
             try await world.finish(second, "undo")
-            #expect(try await world.books() == before)
-            #expect(try await world.importLines(Self.header, rows, "") == [0, 0, 4])
+            expect(try await world.books() == before)
+            expect(try await world.importLines(Self.header, rows, "") == [0, 0, 4])
         }
     }
 
@@ -254,10 +255,10 @@ import Testing
             try await world.finish(first)
             let gift = world.root + "/offline-gifts/" + (try await world.items("/gifts").first?["id"].string ?? "")
             let other = try await world.cause()
-            #expect(try await world.post(gift + "/cause", #"{"eventId": "\#(other)"}"#).status == 200)
+            expect(try await world.post(gift + "/cause", #"{"eventId": "\#(other)"}"#).status == 200)
             try await world.post(gift + "/refunds", #"{"amount": 500, "date": "2024-04-01"}"#, key: "k")
-            #expect(try await world.importLines(Self.header, "ch_1,Ada,90,2024-03-01,Paid,") == [0, 1, 0])
-            #expect(try await [world.offline(), world.offline(of: other)] == [0, 8_500])
+            expect(try await world.importLines(Self.header, "ch_1,Ada,90,2024-03-01,Paid,") == [0, 1, 0])
+            expect(try await [world.offline(), world.offline(of: other)] == [0, 8_500])
             let refused = try await world.post("/v1/imports/\(first.json["id"].string ?? "")/undo")
             #expect(refused.code == "import-changed-since")
         }
@@ -272,8 +273,8 @@ import Testing
                 "Ada,5,2024-01-01"
             )
             #expect(warnings(preview) == ["giftAid"])
-            #expect(try await warnings(world.answerRows(preview, [2: "skip"])) == [])
-            #expect(try await world.finish(preview)["progress"]["booked"].int == 1)
+            expect(try await warnings(world.answerRows(preview, [2: "skip"])) == [])
+            expect(try await world.finish(preview)["progress"]["booked"].int == 1)
         }
     }
 

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -60,7 +61,7 @@ import Testing
             let expected = try await gifts(file)
             #expect(!expected.isEmpty)
             for variant in Self.variants(String(decoding: file, as: UTF8.self)) {
-                #expect(try await gifts(variant) == expected)
+                expect(try await gifts(variant) == expected)
             }
         }
     }

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -70,12 +71,12 @@ import Testing
                     #expect(preview.json["questions"].array?.map { $0["member"].string } == ["values"])
                     preview = try await world.answerImport(preview, ticking: ticks)
                 }
-                #expect(try await world.finish(preview)["progress"]["updated"].int == 0)
+                expect(try await world.finish(preview)["progress"]["updated"].int == 0)
                 let gifts = try await world.items("/gifts").reversed().map {
                     "\($0["donor"]["name"].string ?? "-") \(($0["amount"].int ?? 0) - ($0["refunded"].int ?? 0))"
                 }
                 #expect(gifts == sample.gifts)
-                #expect(try await world.offline(of: cause) == preview.json["sum"]["amount"].int.map { Int64($0) })
+                expect(try await world.offline(of: cause) == preview.json["sum"]["amount"].int.map { Int64($0) })
             }
         }
     }
@@ -94,7 +95,7 @@ import Testing
             let gifts = try await world.get(world.root + "/gifts").text
             for detail in details { #expect(gifts.contains(detail)) }
             for path in ["", "/donations"] {
-                #expect(try await !world.get("/v1/events/\(cause)\(path)").text.contains("Birch"))
+                expect(try await !world.get("/v1/events/\(cause)\(path)").text.contains("Birch"))
             }
         }
     }

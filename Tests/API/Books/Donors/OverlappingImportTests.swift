@@ -1,5 +1,6 @@
 import Domain
 import Raft
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -105,16 +106,16 @@ import Testing
                 }
                 let new = file.rows.count { booked.insert($0.gift.number).inserted }
                 #expect(preview.json["plan"]["bookable"].int == new)
-                #expect(try await world.finish(preview)["progress"]["booked"].int == new)
+                expect(try await world.finish(preview)["progress"]["booked"].int == new)
                 history.append((preview, before))
             }
             #expect(booked.count == gifts.count)
-            #expect(try await world.items("/gifts?limit=100").count == gifts.count)
-            #expect(try await world.offline() == Int64(gifts.reduce(0) { $0 + 100 * ($1.amount - $1.refund) }))
+            expect(try await world.items("/gifts?limit=100").count == gifts.count)
+            expect(try await world.offline() == Int64(gifts.reduce(0) { $0 + 100 * ($1.amount - $1.refund) }))
 
             for (upload, before) in history.reversed() {
-                #expect(try await world.finish(upload, "undo")["status"].string == "undone")
-                #expect(try await world.books() == before)
+                expect(try await world.finish(upload, "undo")["status"].string == "undone")
+                expect(try await world.books() == before)
             }
         }
     }

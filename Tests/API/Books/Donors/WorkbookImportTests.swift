@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import APISpreadsheets
@@ -50,7 +51,7 @@ import Testing
             for (index, variant) in variants.enumerated() {
                 let preview = try await world.upload(variant.bytes)
                 #expect(preview.json["rows"].int == 1, "\(index): \(preview.text)")
-                #expect(try await rows(preview, world) == ["Zoë & Al 2024-12-31 01234 125010"], "\(index)")
+                expect(try await rows(preview, world) == ["Zoë & Al 2024-12-31 01234 125010"], "\(index)")
             }
         }
     }
@@ -60,7 +61,7 @@ import Testing
             let path = "../../../../EndToEnd/Imports/gifts"
             let expected = try await rows(world.upload(DonorWorld.sampleExport(path + ".csv")), world)
             #expect(expected?.count == 5)
-            #expect(try await rows(world.upload(DonorWorld.sampleExport(path + ".xlsx")), world) == expected)
+            expect(try await rows(world.upload(DonorWorld.sampleExport(path + ".xlsx")), world) == expected)
         }
     }
 
@@ -70,7 +71,7 @@ import Testing
             let refused = try await world.upload(book.bytes)
             #expect(refused.status == 422 && refused.text.contains("“Gifts”, “More”"))
             let chosen = try await world.upload(book.bytes, to: world.event + "&sheet=more")
-            #expect(try await rows(chosen, world) == ["Bo 2024-12-31 01234 125010"])
+            expect(try await rows(chosen, world) == ["Bo 2024-12-31 01234 125010"])
         }
     }
 
@@ -111,7 +112,7 @@ import Testing
         ]
         try await DonorWorld.run { world async throws in
             for bytes in broken.map(\.bytes) + [Array(Self.plain.bytes.dropLast(30))] {
-                #expect(try await world.upload(bytes).text.contains("an intact .xlsx workbook"))
+                expect(try await world.upload(bytes).text.contains("an intact .xlsx workbook"))
             }
         }
     }

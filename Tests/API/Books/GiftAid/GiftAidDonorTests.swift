@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -14,11 +15,11 @@ import Testing
             let berta = try await scene.confirmedUser()
             try await scene.give(100, as: berta, scene.declaring("all"))
             let grace = try await scene.cheque(700).donor
-            #expect(try await scene.claim() == ["Berta 100"])
+            expect(try await scene.claim() == ["Berta 100"])
             try await scene.regroup("merge", grace, berta.id)
-            #expect(try await scene.claim() == ["Berta 700"])
+            expect(try await scene.claim() == ["Berta 700"])
             try await scene.regroup("separate", grace, berta.id)
-            #expect(try await scene.pending() == ["Berta 700 undeclared"])
+            expect(try await scene.pending() == ["Berta 700 undeclared"])
         }
     }
 
@@ -28,10 +29,10 @@ import Testing
             let paper = try await scene.declare(grace)
             try await scene.give(100, as: berta, scene.declaring("all"))
             try await scene.regroup("merge", berta.id, grace)
-            #expect(try await scene.pending() == ["Grace 700", "Berta 100"])
-            #expect(try await world.get(scene.uri + "/declarations?donorId=\(grace)").json["items"].array?.count == 2)
+            expect(try await scene.pending() == ["Grace 700", "Berta 100"])
+            expect(try await world.get(scene.uri + "/declarations?donorId=\(grace)").json["items"].array?.count == 2)
             try await world.get(GiftAidScene.own, as: berta).text.expect(has: "Berta", lacks: "Grace")
-            #expect(try await world.post("\(GiftAidScene.own)/\(paper)/cancel", "", as: berta).status == 404)
+            expect(try await world.post("\(GiftAidScene.own)/\(paper)/cancel", "", as: berta).status == 404)
         }
     }
 
@@ -40,9 +41,9 @@ import Testing
             let (berta, grace) = (try await scene.confirmedUser(), try await scene.cheque(700).donor)
             try await scene.declare(grace)
             let id = try await scene.give(100, as: berta, scene.declaring("all"))
-            #expect(try await world.post("\(GiftAidScene.own)/\(id)/cancel", "", as: berta).status == 200)
+            expect(try await world.post("\(GiftAidScene.own)/\(id)/cancel", "", as: berta).status == 200)
             try await scene.regroup("merge", grace, berta.id)
-            #expect(try await scene.pending() == ["Grace 700"])
+            expect(try await scene.pending() == ["Grace 700"])
         }
     }
 
@@ -53,10 +54,10 @@ import Testing
             )
             let id = try await scene.give(100, as: berta, scene.declaring("all"))
             try await scene.regroup("merge", grace, berta.id)
-            #expect(try await scene.pending() == ["Berta 100"])
+            expect(try await scene.pending() == ["Berta 100"])
             try await scene.declare(grace)
-            #expect(try await world.post("\(GiftAidScene.own)/\(id)/cancel", "", as: berta).status == 200)
-            #expect(try await scene.pending() == ["Grace 700"])
+            expect(try await world.post("\(GiftAidScene.own)/\(id)/cancel", "", as: berta).status == 200)
+            expect(try await scene.pending() == ["Grace 700"])
         }
     }
 
@@ -69,19 +70,19 @@ import Testing
             try await scene.declare(ida, "Ida")
             try await scene.claim()
             try await scene.post("/gifts/\(cheque.gift)/move", #"{"donorId": "\#(ida)"}"#)
-            #expect(try await scene.claim() == ["Ida 700", "Grace 700 undeclared"])
-            #expect(try await scene.pending() == [])
+            expect(try await scene.claim() == ["Ida 700", "Grace 700 undeclared"])
+            expect(try await scene.pending() == [])
         }
     }
 
     @Test func aCompanysGiftNeverQualifies() async throws {
         try await GiftAidScene.run { scene, world in
             let acme = try await scene.cheque(900, from: #"{"name": "Acme", "company": true}"#).donor
-            #expect(try await world.post(scene.uri + "/declarations", GiftAidScene.paper(for: acme)).status == 422)
+            expect(try await world.post(scene.uri + "/declarations", GiftAidScene.paper(for: acme)).status == 422)
             let grace = try await scene.cheque(700).donor
             try await scene.declare(grace)
             try await scene.regroup("merge", grace, acme)
-            #expect(try await scene.pending() == ["Grace 700"])
+            expect(try await scene.pending() == ["Grace 700"])
         }
     }
 
@@ -90,16 +91,16 @@ import Testing
             let berta = try await scene.confirmedUser()
             let id = try await scene.give(1_000, as: berta, scene.declaring("all"))
             try await scene.regroup("merge", berta.id, scene.cheque(700).donor)
-            #expect(try await scene.claim() == ["Berta 700", "Berta 1000"])
+            expect(try await scene.claim() == ["Berta 700", "Berta 1000"])
             try await scene.give(200, as: berta)
             let export = try await world.client.send(.get, "/v1/users/\(berta.id)/export").text
             export.expect(has: "giftAidDeclarations", "I am a UK taxpayer")
             let before = try await world.get(scene.uri + "/declarations/\(id)").text
             try await scene.erase(berta)
-            #expect(try await world.get(scene.uri + "/declarations/\(id)").text == before)
-            #expect(try await scene.pending() == ["Berta 200"])
+            expect(try await world.get(scene.uri + "/declarations/\(id)").text == before)
+            expect(try await scene.pending() == ["Berta 200"])
             try await scene.refund(300, of: id)
-            #expect(try await scene.claim() == ["Berta 200", "Berta 300 returned"])
+            expect(try await scene.claim() == ["Berta 200", "Berta 300 returned"])
         }
     }
 
@@ -109,11 +110,11 @@ import Testing
             let donors = try await world.get(world.uri + "/donors").json["items"]
             try await scene.declare(#require(donors.array?.first?["donor"]["id"].string), "Ann")
             try await scene.give(200, asGuest: "Bob")
-            #expect(try await scene.claim() == ["Ann 100"])
+            expect(try await scene.claim() == ["Ann 100"])
             try await scene.give(300, asGuest: "Bob", scene.declaring("gift", "Bob"))
             try await scene.erase(scene.confirmedUser("shared"))
             try await world.get(world.uri + "/donors").text.expect(lacks: "Bob")
-            #expect(try await scene.pending() == ["Bob 300"])
+            expect(try await scene.pending() == ["Bob 300"])
         }
     }
 }

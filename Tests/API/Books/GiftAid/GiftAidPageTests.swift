@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -29,7 +30,7 @@ import Testing
             )
             _ = try await browser.send(browser.open("/causes/\(scene.event)").form(), ["own": "5"])
             try await world.runJobs()
-            #expect(try await scene.pending() == [])
+            expect(try await scene.pending() == [])
 
             var page = try await browser.send(
                 browser.open("/causes/\(scene.event)").form(),
@@ -42,7 +43,7 @@ import Testing
             try await browser.send(page.form(), ["anonymous": "on"]).text.expect(has: "Gift Aid shows your name")
             _ = try await browser.send(page.form(), Self.home)
             try await world.runJobs()
-            #expect(try await scene.pending() == ["Berta 500", "Berta 900"])
+            expect(try await scene.pending() == ["Berta 500", "Berta 900"])
 
             try await browser.open("/me/statements").html.expect(has: "/me/gift-aid")
             page = try await browser.open("/me/gift-aid")
@@ -52,7 +53,7 @@ import Testing
                 has: "Cancelled from",
                 lacks: "Cancel Gift Aid"
             )
-            #expect(try await scene.pending() == [])
+            expect(try await scene.pending() == [])
         }
     }
 
@@ -91,9 +92,9 @@ import Testing
                 has: "over-claimed amount 50.00",
                 "No longer covered"
             )
-            #expect(try await browser.send(claim.form()).status == 422)
+            expect(try await browser.send(claim.form()).status == 422)
             try await browser.send(claim.form(), ["unpaid": "on"]).text.expect(has: "Withdrawn")
-            #expect(try await scene.pending() == [])
+            expect(try await scene.pending() == [])
         }
     }
 }

@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -14,8 +15,8 @@ import Testing
     @Test func aDepositIsOneLineAtTheBankEvenIfAChequeBounces() async throws {
         try await TreasurerScene.run { scene in
             let gifts = try await [scene.cheque(500), scene.cheque(2_000), scene.cheque(70, method: "cash")]
-            #expect(try await scene.deposit([gifts[0], gifts[1]]).json["amount"].int == 2_500)
-            #expect(try await scene.items("/undeposited-gifts").map { $0["id"].string } == [gifts[2]])
+            expect(try await scene.deposit([gifts[0], gifts[1]]).json["amount"].int == 2_500)
+            expect(try await scene.items("/undeposited-gifts").map { $0["id"].string } == [gifts[2]])
             try await scene.void(gifts[0])
             let rows = try await scene.rows("from=2031-03-09", "Booked on", "Debit", "Credit", "Amount")
             let expected = [
@@ -43,12 +44,12 @@ import Testing
         try await TreasurerScene.run { scene in
             let gift = try await scene.cheque(500, on: "2031-02-01")
             let id = try #require(try await scene.deposit([gift], on: "2031-02-02").json["id"].string)
-            #expect(try await scene.deposit([gift]).code == "already-deposited")
+            expect(try await scene.deposit([gift]).code == "already-deposited")
             try await scene.close("2031-02")
             let closed = try await scene.everything("from=2031-02-01")
             for _ in 0..<2 { try await scene.create(scene.uri + "/deposits/\(id)/cancel") }
-            #expect(try await scene.deposit([gift], on: "2031-02-03").status == 201)
-            #expect(try await scene.everything("from=2031-02-01") == closed)
+            expect(try await scene.deposit([gift], on: "2031-02-03").status == 201)
+            expect(try await scene.everything("from=2031-02-01") == closed)
             let rows = try await scene.rows(TreasurerScene.march, "Date", "Debit", "Credit").dropFirst().dropLast()
             #expect(rows == ["2031-02-02 undeposited bank", "2031-02-03 bank undeposited"])
         }
@@ -63,12 +64,12 @@ import Testing
                 scene.cheque(4, to: scene.cause("B", currency: "EUR")),
             ]
             for gifts in others.map({ [gift, $0] }) + [[]] {
-                #expect(try await scene.deposit(gifts).text.contains("/giftIds"))
+                expect(try await scene.deposit(gifts).text.contains("/giftIds"))
             }
             for date in ["2031-03-04", "2031-03-20"] {
-                #expect(try await scene.deposit([gift], on: date).text.contains("/date"))
+                expect(try await scene.deposit([gift], on: date).text.contains("/date"))
             }
-            #expect(try await scene.items("/deposits").isEmpty)
+            expect(try await scene.items("/deposits").isEmpty)
         }
     }
 
@@ -78,7 +79,7 @@ import Testing
             let booking = Booking(id, of: try scene.books.organization, [])
             _ = try await scene.services.database.transact { try await $0.insert(booking) }
             let expected = ["offline gift \(id) does not match its booking", "the sums of bookings lack \(id)"]
-            #expect(try await scene.breaches().sorted() == expected)
+            expect(try await scene.breaches().sorted() == expected)
             _ = try await scene.services.database.transact { try await $0.remove(booking) }
         }
     }
@@ -89,8 +90,8 @@ import Testing
             scene.organization = scene.tess.id
             scene.event = try await scene.create("/v1/events", #"{"name": "Mine", "currency": "USD"}"#)
             try await scene.close("2031-02")
-            #expect(try await scene.deposit([scene.cheque(500, on: "2031-02-01")]).status == 201)
-            #expect(try await scene.client.send(.get, "/v1/users/me/export", as: scene.tess).text.contains("Slip 7"))
+            expect(try await scene.deposit([scene.cheque(500, on: "2031-02-01")]).status == 201)
+            expect(try await scene.client.send(.get, "/v1/users/me/export", as: scene.tess).text.contains("Slip 7"))
             try await scene.create("/v1/events/\(scene.event)/close")
             let response = try await scene.client.send(.delete, "/v1/users/\(scene.tess.id)")
             try #require(response.status < 300, "\(response.text)")
@@ -102,7 +103,7 @@ import Testing
             #expect(
                 bookings.flatMap(\.record.lines).map(\.reference) + deposits.map(\.record.reference) == [nil, nil, nil]
             )
-            #expect(try await snapshot.allEntries(under: BookKeys.closedMonths(of: id)).collect().isEmpty)
+            expect(try await snapshot.allEntries(under: BookKeys.closedMonths(of: id)).collect().isEmpty)
         }
     }
 }

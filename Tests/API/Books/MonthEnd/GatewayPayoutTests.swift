@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -20,7 +21,7 @@ import Testing
             let payout = try scene.runPayoutSchedule()
             try await scene.reconcile()
 
-            #expect(try await scene.lines(of: payout) == ["gift 3350 34", "refund -335 0"])
+            expect(try await scene.lines(of: payout) == ["gift 3350 34", "refund -335 0"])
             let (own, path) = (try await scene.get("/gateway-payouts/\(payout.id)"), "/gateway-payouts/\(payout.id)")
             let theirs = try await scene.client.send(
                 .get,
@@ -29,8 +30,8 @@ import Testing
             )
             #expect(own.json["net"].int == 2_981 && theirs.json["net"].int == 5_919 && payout.amount == 8_900)
             #expect(!own.text.contains("whole"))
-            #expect(try await scene.rows(TreasurerScene.march, "Amount").last == "29.81", "the ledger divides alike")
-            #expect(
+            expect(try await scene.rows(TreasurerScene.march, "Amount").last == "29.81", "the ledger divides alike")
+            expect(
                 try await scene.client.send(.get, "/v1/organizations/\(scene.dora.id)" + path, as: scene.dora).status
                     == 404
             )
@@ -43,7 +44,7 @@ import Testing
             try await scene.create("/v1/wallet/top-ups", #"{"amount": 5000, "currency": "USD", "source": "tok_ok"}"#)
             let path = "/gateway-payouts/\(try scene.runPayoutSchedule().id)"
             try await scene.reconcile()
-            #expect(try await !scene.get(path).text.contains("whole"))
+            expect(try await !scene.get(path).text.contains("whole"))
             _ = try await scene.client.send(.post, scene.uri + "/approve", body: "{}")
             let whole = try await scene.get(path).json["whole"]
             #expect(["amount", "unassigned", "unexplained"].map { whole[$0].int } == [5_940, 4_950, 0])
@@ -56,17 +57,17 @@ import Testing
             let payout = try scene.runPayoutSchedule(isReconciled: false)
             try await scene.give(9_900)
             try await scene.reconcile()
-            #expect(try await scene.items("/gateway-payouts").isEmpty)
+            expect(try await scene.items("/gateway-payouts").isEmpty)
 
             scene.sandbox.perform(.reconcilePayout(payout.id))
             let reconciliation = scene.server.platform.reconciliation
             let gateway = try #require(scene.server.platform.payments.gateway).extended
-            #expect(try await !reconciliation.itemizePayouts(gateway, until: Instant(milliseconds: 0)))
-            #expect(try await scene.items("/gateway-payouts").isEmpty, "one page is not the payout")
+            expect(try await !reconciliation.itemizePayouts(gateway, until: Instant(milliseconds: 0)))
+            expect(try await scene.items("/gateway-payouts").isEmpty, "one page is not the payout")
             async let first = reconciliation.itemizePayouts(gateway, until: .latest)
             async let second = reconciliation.itemizePayouts(gateway, until: .latest)
             _ = try await (first, second)
-            #expect(try await scene.lines(of: payout) == (1...16).map { "gift \($0 * 100) \($0)" })
+            expect(try await scene.lines(of: payout) == (1...16).map { "gift \($0 * 100) \($0)" })
         }
     }
 
@@ -77,7 +78,7 @@ import Testing
             scene.sandbox.win(dispute: try #require(scene.sandbox.dispute(scene.lastIntent, at: scene.now)))
             let payout = try scene.runPayoutSchedule(currency: "EUR")
             try await scene.reconcile()
-            #expect(
+            expect(
                 try await scene.lines(of: payout) == ["gift 9000 90", "chargeback -9000 1500", "chargeback 9000 -1500"]
             )
         }
@@ -100,7 +101,7 @@ import Testing
             scene.sandbox.refundInDashboard(scene.lastIntent, amount: 560, at: scene.now)
             let payout = try scene.runPayoutSchedule()
             try await scene.reconcile()
-            #expect(
+            expect(
                 try await scene.lines(of: payout) == [
                     "tickets 4550 46", "gift 1050 10", "refund -455 0", "refund -105 0",
                 ]
@@ -116,7 +117,7 @@ import Testing
             try await scene.give(1_000)
             scene.sandbox.perform(.failPayout(try scene.runPayoutSchedule().id))
             try await scene.reconcile()
-            #expect(try await scene.items("/gateway-payouts").isEmpty)
+            expect(try await scene.items("/gateway-payouts").isEmpty)
             try await scene.backfill()
             try await scene.reconcile()
             let found = try #require(try await scene.items("/gateway-payouts").first)
@@ -132,7 +133,7 @@ import Testing
                 try await scene.reconcile()
             }
             let id = try #require(try await scene.items("/gateway-payouts").dropFirst().first?["id"].string)
-            #expect(
+            expect(
                 try await scene.rows("payout=\(id)", "Kind", "Amount") == [
                     "opening balance 9.90", "gift 20.00", "fee 0.20", "closing balance 29.70",
                 ]
@@ -167,8 +168,8 @@ import Testing
                 ]
             )
             #expect(!journal.text.contains(scene.lastIntent))
-            #expect(try await scene.client.send(.get, path).json["items"].array?.isEmpty == true)
-            #expect(try await scene.client.send(.get, path + "&timeZone=Mars").code == "invalid")
+            expect(try await scene.client.send(.get, path).json["items"].array?.isEmpty == true)
+            expect(try await scene.client.send(.get, path + "&timeZone=Mars").code == "invalid")
         }
     }
 }

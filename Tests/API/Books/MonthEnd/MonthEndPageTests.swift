@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -30,8 +31,8 @@ import Testing
             try await scene.advance(to: "2031-04-02T15:00:00Z")
 
             let (tess, root) = (try await scene.browser(), "/organizations/\(scene.organization)/books")
-            #expect(try await tess.open("/console/reconciliation").status == 403)
-            #expect(try await tess.open(root + "/payouts").html.contains("\(root)/payouts/\(payout.id)"))
+            expect(try await tess.open("/console/reconciliation").status == 403)
+            expect(try await tess.open(root + "/payouts").html.contains("\(root)/payouts/\(payout.id)"))
             let explained = try await tess.open(root + "/payouts/\(payout.id)").text
             #expect(payout.amount == 16_811)
             for text in [
@@ -44,17 +45,17 @@ import Testing
             #expect(!explained.contains(hidden))
 
             let form = try await tess.open(root + "/deposits").form()
-            #expect(try await tess.send(form).text.contains("Tick at least one"))
-            #expect(
+            expect(try await tess.send(form).text.contains("Tick at least one"))
+            expect(
                 try await tess.send(form, ["gift-\(cheque)": "yes", "date": "2031-03-11"]).text.contains(
                     "Paid in $250.00 Margaret Okafor"
                 )
             )
             let codes = try await tess.open(root + "/codes").form()
-            #expect(try await tess.send(codes, ["gifts": "4,0"]).status == 422)
-            #expect(try await tess.send(codes, ["gifts": "4000"]).text.contains("The codes are saved"))
+            expect(try await tess.send(codes, ["gifts": "4,0"]).status == 422)
+            expect(try await tess.send(codes, ["gifts": "4000"]).text.contains("The codes are saved"))
 
-            #expect(try await tess.open(root + "?from=2031-03-01").html.contains("/close?month=2031-03"))
+            expect(try await tess.open(root + "?from=2031-03-01").html.contains("/close?month=2031-03"))
             let closed = try await tess.send(tess.open(root + "/close?month=2031-03").form()).text
             for text in ["March 2031 Closed", "Net income $426.82", "Closing balance $168.18", "Closing balance $8.64"]
             {
@@ -67,10 +68,10 @@ import Testing
                 "expenses:fees": "17.15 USD", "income:chargebacks": "20.00 USD", "income:gifts": "-428.97 USD",
                 "income:refunds": "10.00 USD", "income:tickets": "-45.00 USD",
             ]
-            #expect(try Hledger.balances(journal) == expected, "\(journal)")
-            #expect(try Hledger.balances(journal, "tag:account-code=4000") == ["income:gifts": "-428.97 USD"])
-            #expect(try Hledger.balances(journal, "gifts", "not:tag:donor") == ["income:gifts": "-50.00 USD"])
-            #expect(try Hledger.balances(journal.replacing("100.33", with: "100.34")) == nil)
+            expect(try Hledger.balances(journal) == expected, "\(journal)")
+            expect(try Hledger.balances(journal, "tag:account-code=4000") == ["income:gifts": "-428.97 USD"])
+            expect(try Hledger.balances(journal, "gifts", "not:tag:donor") == ["income:gifts": "-50.00 USD"])
+            expect(try Hledger.balances(journal.replacing("100.33", with: "100.34")) == nil)
             #expect(!journal.contains(hidden))
         }
     }
@@ -84,8 +85,8 @@ import Testing
             try await scene.give(700)
 
             let (tess, root) = (try await scene.browser(), "/organizations/\(scene.organization)/books")
-            #expect(try await tess.open("/organize/\(scene.event)/money").text.contains("Bank reference: TR-2"))
-            #expect(try await tess.open(root + "/payouts").html.contains("?payout=\(id)"))
+            expect(try await tess.open("/organize/\(scene.event)/money").text.contains("Bank reference: TR-2"))
+            expect(try await tess.open(root + "/payouts").html.contains("?payout=\(id)"))
             let page = try await tess.open(root + "?payout=\(id)").text
             #expect(
                 page.contains(
@@ -95,8 +96,8 @@ import Testing
             let expected = [
                 "opening balance 59.00", "gift 20.00", "fee 0.20", "payout 50.00 TR-2", "closing balance 28.80",
             ]
-            #expect(try await scene.rows("payout=\(id)", "Kind", "Amount", "Reference") == expected)
-            #expect(
+            expect(try await scene.rows("payout=\(id)", "Kind", "Amount", "Reference") == expected)
+            expect(
                 try await scene.client.send(
                     .get,
                     "/v1/organizations/\(scene.dora.id)/books?payout=\(id)",
@@ -110,16 +111,16 @@ import Testing
         try await TreasurerScene.run { scene in
             let (tess, root) = (try await scene.browser(), "/organizations/\(scene.organization)/books")
             for query in ["from=2031-03-02&to=2031-03-01", "from=soon", "to=0001-01-01"] {
-                #expect(try await tess.open("\(root)/export?\(query)").text.contains("One thing to change"))
-                #expect(
+                expect(try await tess.open("\(root)/export?\(query)").text.contains("One thing to change"))
+                expect(
                     try await scene.client.send(.get, "\(scene.uri)/books?\(query)", as: scene.tess).code == "invalid"
                 )
             }
-            #expect(
+            expect(
                 try await tess.open(root + "?from=1970-01-01&to=9999-12-31").text.contains("There are no transactions")
             )
-            #expect(try await tess.open(root + "?payout=%00").status == 404)
-            #expect(try await scene.client.send(.get, scene.uri + "/books").status == 403, "an admin")
+            expect(try await tess.open(root + "?payout=%00").status == 404)
+            expect(try await scene.client.send(.get, scene.uri + "/books").status == 403, "an admin")
         }
     }
 }

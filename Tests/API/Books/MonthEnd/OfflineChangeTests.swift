@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -19,25 +20,25 @@ import Testing
             try await scene.close("2031-02")
             let closed = try await scene.everything("from=2031-02-01")
             let (tess, page) = (try await scene.browser(), "/organizations/\(scene.organization)/offline-gifts/\(gift)")
-            #expect(try await tess.send(tess.open(page + "/cause").form(), ["event": wells]).text.contains("for Wells"))
+            expect(try await tess.send(tess.open(page + "/cause").form(), ["event": wells]).text.contains("for Wells"))
             try await scene.runJobs()
             let form = try await tess.open(page + "/refund").form()
-            #expect(try await tess.send(form, ["amount": "100.01"]).text.contains("at most the remaining"))
+            expect(try await tess.send(form, ["amount": "100.01"]).text.contains("at most the remaining"))
             let second = try await tess.open(page + "/refund").form()
-            for _ in 0..<2 { #expect(try await tess.send(second, ["amount": "25"]).text.contains("Refunded $25 on")) }
+            for _ in 0..<2 { expect(try await tess.send(second, ["amount": "25"]).text.contains("Refunded $25 on")) }
             try await scene.runJobs()
 
-            #expect(try await scene.everything("from=2031-02-01") == closed)
+            expect(try await scene.everything("from=2031-02-01") == closed)
             let rows = try await scene.rows(march, "Debit", "Amount", "Cause", "Refund of").dropFirst().dropLast()
             #expect(rows == ["undeposited 100.00 Wells", "gifts 100.00 Roofs", "refunds 25.00 Wells gift"])
             let totals = try await scene.client.send(.get, "/v1/events/\(wells)/analytics", as: scene.tess).json
             #expect(totals["days"].array?.map { $0["offline"]["amount"].int } == [10_000, -2_500])
-            #expect(try await scene.offlineDays() == [])
-            #expect(try await scene.items("/receipts").count == 3, "each change replaces the receipt")
+            expect(try await scene.offlineDays() == [])
+            expect(try await scene.items("/receipts").count == 3, "each change replaces the receipt")
             try await scene.expectSumsToMatchLines()
 
             _ = try await tess.send(tess.open(page + "/remove-refund").form())
-            #expect(try await scene.get("/offline-gifts/\(gift)").json["refunded"].int == 0)
+            expect(try await scene.get("/offline-gifts/\(gift)").json["refunded"].int == 0)
         }
     }
 
@@ -53,10 +54,10 @@ import Testing
                 ("refunds", #"{"amount": 1, "date": "2031-03-04"}"#, "/date"),
                 ("refunds", #"{"amount": 1, "date": "2031-04-01"}"#, "/date"), ("remove-refund", "{}", "no refund"),
             ] {
-                #expect(try await scene.post(path + step, body).text.contains(words), "\(step) \(body)")
+                expect(try await scene.post(path + step, body).text.contains(words), "\(step) \(body)")
             }
             try await scene.void(gift)
-            #expect(try await scene.post(path + "refunds", #"{"amount": 1, "date": "2031-03-06"}"#).status == 409)
+            expect(try await scene.post(path + "refunds", #"{"amount": 1, "date": "2031-03-06"}"#).status == 409)
         }
     }
 
@@ -70,9 +71,9 @@ import Testing
             try await scene.reconcile()
             let page = try await scene.browser().open("/organizations/\(scene.organization)/books").text
             #expect(page.contains("Refunds of gifts −$10.00 Refunds of tickets −$3.00"))
-            #expect(try await scene.rows(march, "Refund of").filter { !$0.isEmpty } == ["gift", "tickets"])
+            expect(try await scene.rows(march, "Refund of").filter { !$0.isEmpty } == ["gift", "tickets"])
             let expected = ["income:refunds": "10.00 USD", "income:refunds:tickets": "3.00 USD"]
-            #expect(try await Hledger.balances(scene.journal(march), "refunds") == expected)
+            expect(try await Hledger.balances(scene.journal(march), "refunds") == expected)
         }
     }
 
@@ -84,13 +85,13 @@ import Testing
             }
             try await scene.declare(scene.cheque(10_000).donor)
             try await scene.claim()
-            #expect(try await balances() == ["assets:receivable": "25.00 GBP", "income:giftAid": "-25.00 GBP"])
+            expect(try await balances() == ["assets:receivable": "25.00 GBP", "income:giftAid": "-25.00 GBP"])
             try await scene.post("/gift-aid/claims/1/withdraw")
-            #expect(try await balances() == [:])
+            expect(try await balances() == [:])
             try await scene.claim()
             try await world.put("/gift-aid/claims/2/payment", #"{"date": "2026-06-10", "amount": 2503}"#)
-            #expect(try await world.post(world.uri + "/gift-aid/claims/2/withdraw", "").code == "illegal-transition")
-            #expect(try await balances() == ["assets:bank": "25.03 GBP", "income:giftAid": "-25.03 GBP"])
+            expect(try await world.post(world.uri + "/gift-aid/claims/2/withdraw", "").code == "illegal-transition")
+            expect(try await balances() == ["assets:bank": "25.03 GBP", "income:giftAid": "-25.03 GBP"])
         }
     }
 }

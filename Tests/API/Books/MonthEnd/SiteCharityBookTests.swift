@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -30,10 +31,10 @@ import Testing
                 "assets:bank": "97.00 USD", "assets:online": "49.50 USD", "expenses:fees": "3.50 USD",
                 "income:gifts": "-150.00 USD",
             ]
-            #expect(try await Hledger.balances(scene.journal(march)) == expected)
+            expect(try await Hledger.balances(scene.journal(march)) == expected)
             #expect(scene.sandbox.balance(usd, at: scene.now) == 4_950)
-            #expect(try await scene.rows(march, "Debit", "Amount", "Gateway ID").contains("bank 97.00 \(payout.id)"))
-            #expect(try await scene.accounts("payout=" + failed).contains("online 0 16000 11050"))
+            expect(try await scene.rows(march, "Debit", "Amount", "Gateway ID").contains("bank 97.00 \(payout.id)"))
+            expect(try await scene.accounts("payout=" + failed).contains("online 0 16000 11050"))
         }
     }
 
@@ -54,13 +55,13 @@ import Testing
 
             try await scene.ownSite()
             for _ in 0..<2 { try await scene.reconcile() }
-            #expect(try await scene.everything(march) == closed)
+            expect(try await scene.everything(march) == closed)
             let rows = try await scene.rows(april, "Booked on", "Debit", "Credit", "Amount", "Reference")
             #expect(
                 rows.filter { $0.contains("closed") } == ["2031-04-01 bank online 198.00 Adjustment for closed months"]
             )
             let both = try await scene.journal(march) + scene.journal(april)
-            #expect(try Hledger.balances(both, "assets") == ["assets:bank": "326.70 USD"])
+            expect(try Hledger.balances(both, "assets") == ["assets:bank": "326.70 USD"])
         }
     }
 }

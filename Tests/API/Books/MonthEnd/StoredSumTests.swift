@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -20,10 +21,10 @@ import Testing
     @Test func aVoidGiftLeavesTheSums() async throws {
         try await TreasurerScene.run { scene in
             let gifts = [try await scene.cheque(500), try await scene.cheque(700), try await scene.cheque(900)]
-            #expect(try await scene.deposit([gifts[1]]).status == 201)
+            expect(try await scene.deposit([gifts[1]]).status == 201)
             for gift in gifts.prefix(2) { try await scene.void(gift) }
-            #expect(try await scene.offlineDays() == ["2031-03-05 1 900"])
-            #expect(
+            expect(try await scene.offlineDays() == ["2031-03-05 1 900"])
+            expect(
                 try await scene.accounts(march) == ["undeposited 0 2300 1400", "bank 0 700 700", "gifts 0 700 1600"]
             )
             try await scene.expectSumsToMatchLines()
@@ -34,8 +35,8 @@ import Testing
         try await TreasurerScene.run { scene in
             try await scene.importFile(Self.header + "T1,Ada,10,2031-02-11,cheque,Paid,,")
             try await scene.importFile(Self.header + "T1,Ada,10,2031-02-11,cheque,Paid,4,2031-03-02")
-            #expect(try await scene.offlineDays() == ["2031-02-11 1 1000", "2031-03-02 0 -400"])
-            #expect(try await scene.accounts(march) == ["undeposited 1000 0 0", "bank 0 0 400", "refunds 0 400 0"])
+            expect(try await scene.offlineDays() == ["2031-02-11 1 1000", "2031-03-02 0 -400"])
+            expect(try await scene.accounts(march) == ["undeposited 1000 0 0", "bank 0 0 400", "refunds 0 400 0"])
             try await scene.expectSumsToMatchLines()
         }
     }
@@ -43,13 +44,13 @@ import Testing
     @Test func aBackdatedGiftChangesOpeningBalancesButNoClosedMonth() async throws {
         try await TreasurerScene.run { scene in
             try await scene.cheque(500, on: "2029-12-31")
-            #expect(try await scene.accounts(march) == ["undeposited 500 0 0"])
+            expect(try await scene.accounts(march) == ["undeposited 500 0 0"])
             try await scene.close("2031-02")
             let closed = try await scene.everything("from=2029-12-01") + scene.everything(february)
             try await scene.cheque(700, on: "2029-12-31")
-            #expect(try await scene.everything("from=2029-12-01") + scene.everything(february) == closed)
-            #expect(try await scene.offlineDays() == ["2029-12-31 2 1200"])
-            #expect(try await scene.accounts(march) == ["undeposited 500 700 0", "gifts 0 0 700"])
+            expect(try await scene.everything("from=2029-12-01") + scene.everything(february) == closed)
+            expect(try await scene.offlineDays() == ["2029-12-31 2 1200"])
+            expect(try await scene.accounts(march) == ["undeposited 500 700 0", "gifts 0 0 700"])
             try await scene.expectSumsToMatchLines()
         }
     }
@@ -58,7 +59,7 @@ import Testing
         try await TreasurerScene.run { scene in
             let rows = "T1,Ada,10,2030-02-11,cash,Paid,4,2031-03-02\nT2,Bo,20,2031-03-01,transfer,Paid,,"
             try await scene.create("/v1/imports/\(scene.importFile(Self.header + rows))/undo")
-            #expect(try await scene.offlineDays() + scene.accounts(march) == [])
+            expect(try await scene.offlineDays() + scene.accounts(march) == [])
             #expect(scene.keys(in: .offlineGiftSums) + scene.keys(in: .bookingSums) == [])
         }
     }
@@ -73,7 +74,7 @@ import Testing
                 return keys.count { (try? KeyReader($0))?.table == .offlineGiftSums }
             }
             #expect(written.max() == 5 && written.count { $0 > 0 } <= 5, "\(written)")
-            #expect(try await scene.offlineDays() == days.sorted().map { "\($0) 1 100" })
+            expect(try await scene.offlineDays() == days.sorted().map { "\($0) 1 100" })
             try await scene.expectSumsToMatchLines()
             try await scene.expectBatchesToMatch("from=2024-01-01&to=2031-12-31", lines: 300)
         }
@@ -88,7 +89,7 @@ import Testing
             }
             try await scene.importFile(Self.header + rows.joined())
             let gifts = [try await scene.cheque(500, on: "2031-02-01"), try await scene.cheque(700, on: "2031-01-31")]
-            #expect(try await scene.deposit(gifts, on: "2031-02-20").status == 201)
+            expect(try await scene.deposit(gifts, on: "2031-02-20").status == 201)
             try await scene.close("2031-02")
             try await scene.cheque(900, on: "2031-02-02")
             let closed = try await scene.everything(february)
@@ -99,9 +100,9 @@ import Testing
             var unvoided = gifts
             while try await !backfills.step() {
                 if let gift = unvoided.popLast() { try await scene.void(gift) }
-                #expect(try await scene.everything(february) == closed)
+                expect(try await scene.everything(february) == closed)
             }
-            #expect(try await scene.everything(february) == closed)
+            expect(try await scene.everything(february) == closed)
             try await scene.expectSumsToMatchLines()
         }
     }
@@ -119,8 +120,8 @@ import Testing
             scene.server.backend.level = 5
             try await scene.accounts(march)
             #expect(scene.keys(in: .ledgerSegments).count == 3)
-            #expect(try await scene.everything(march) + scene.everything(TreasurerScene.april) == scanned)
-            #expect(try await scene.accounts(TreasurerScene.april).first == "online 9900 30000 300")
+            expect(try await scene.everything(march) + scene.everything(TreasurerScene.april) == scanned)
+            expect(try await scene.accounts(TreasurerScene.april).first == "online 9900 30000 300")
             try await scene.expectBatchesToMatch(TreasurerScene.april, lines: 60)
 
             try await scene.give(2_000)
@@ -151,7 +152,7 @@ import Testing
                 txn.put(entry.encoded, at: oldest.key)
                 try txn.add(entry.money.amount, to: balance)
             }
-            #expect(try await scene.accounts(march).first == "online 0 20000 200")
+            expect(try await scene.accounts(march).first == "online 0 20000 200")
         }
     }
 
@@ -160,10 +161,10 @@ import Testing
             let rows = (0..<400).map { "Ada,1,\(CalendarDate(daysSince1970: 21_000 + $0)),transfer\n" }
             try await scene.importFile("Name,Amount,Date,Method\n" + rows.joined())
             let (recent, old) = (try await scene.cheque(500), try await scene.cheque(700, on: "2020-01-01"))
-            #expect(try await scene.books.undepositedGifts(PageRequest()).items.map { "\($0.id)" } == [recent, old])
-            #expect(try await scene.deposit([old]).status == 201)
+            expect(try await scene.books.undepositedGifts(PageRequest()).items.map { "\($0.id)" } == [recent, old])
+            expect(try await scene.deposit([old]).status == 201)
             let before = scene.server.backend.rowsRead
-            #expect(try await scene.books.undepositedGifts(PageRequest()).items.map { "\($0.id)" } == [recent])
+            expect(try await scene.books.undepositedGifts(PageRequest()).items.map { "\($0.id)" } == [recent])
             #expect(scene.server.backend.rowsRead - before < 200)
         }
     }
@@ -171,7 +172,7 @@ import Testing
     @Test func verificationNamesEachTableOfSumsThatIsDamaged() async throws {
         try await TreasurerScene.run { scene in
             for _ in 0..<17 { try await scene.give(1_000) }
-            #expect(try await scene.deposit([scene.cheque(500)]).status == 201)
+            expect(try await scene.deposit([scene.cheque(500)]).status == 201)
             try await scene.accounts(march)
             let model = scene.server.backend
             for (table, text) in [
@@ -181,13 +182,13 @@ import Testing
             ] {
                 let row = try #require(model.contents.first { $0.key == scene.keys(in: table).last })
                 model.damage(row.key, nil)
-                #expect(try await scene.breaches().contains { $0.contains(text) }, "\(text)")
+                expect(try await scene.breaches().contains { $0.contains(text) }, "\(text)")
                 model.damage(row.key, row.entry.content)
             }
             let row = try #require(model.contents.first { $0.key == scene.keys(in: .ledgerCheckpoints).last })
             let stored = try ScannedEntry(row).record(LedgerHistory.Checkpoint.self)
             model.damage(row.key, .bytes(LedgerHistory.Checkpoint(through: Timestamp(1), stored.totals).encoded))
-            #expect(try await scene.breaches().contains { $0.contains("differs from its history") })
+            expect(try await scene.breaches().contains { $0.contains("differs from its history") })
             model.damage(row.key, row.entry.content)
         }
     }
@@ -232,7 +233,7 @@ extension TreasurerScene {
         let (stored, backfill) = (try await figures(), Backfill.offlineSums)
         try #require(try await services.database.snapshot().state(of: backfill) == .readable)
         server.backend.damage(backfill.stateKey.bytes, .bytes(backfill.encodedState(isComplete: false)))
-        #expect(try await figures() == stored)
+        expect(try await figures() == stored)
         server.backend.damage(backfill.stateKey.bytes, .bytes(backfill.encodedState(isComplete: true)))
     }
 
@@ -243,6 +244,6 @@ extension TreasurerScene {
             BookLineReader(period, batchSize: 1_000), BookLineReader(period, batchSize: 7), [BookLine]()
         )
         while batched.hasMore { lines += try await batched.next() }
-        #expect(try await whole.next() == lines && lines.count == count)
+        expect(try await whole.next() == lines && lines.count == count)
     }
 }

@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -54,7 +55,7 @@ struct TreasurerScene {
             try await scene.put("/members/\(scene.tess.id)", #"{"role": "manager"}"#)
             scene.event = try await scene.cause("Roofs")
             try await script(scene)
-            #expect(try await scene.breaches() == [])
+            expect(try await scene.breaches() == [])
         }
     }
 
@@ -200,7 +201,7 @@ struct TreasurerScene {
     }
 
     func reconcile() async throws {
-        #expect(try await server.platform.reconciliation.run().differences.isEmpty)
+        expect(try await server.platform.reconciliation.run().differences.isEmpty)
         try await runJobs()
     }
 

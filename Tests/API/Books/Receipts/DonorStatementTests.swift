@@ -2,6 +2,7 @@ import Domain
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -27,7 +28,7 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             try await Self.give(30_000, asGuest: "Ann Lee", "", world)
             try await Self.give(10_000, asGuest: "Bob Lee", "", world)
-            #expect(try await world.mailStatements() == 2)
+            expect(try await world.mailStatements() == 2)
             let texts = try await world.attachedTexts("yearly-statement", to: "shared")
             try #require(texts.first { $0.contains("Ann Lee") }).expect(has: "300.00", lacks: "100.00", "400.00")
             try #require(texts.first { $0.contains("Bob Lee") }).expect(has: "100.00", lacks: "300.00", "400.00")
@@ -46,20 +47,20 @@ import Testing
             let own = "/v1/users/me/statements/\(world.organization)"
             try await world.get(own, as: berta).pdfText.expect(has: "R-000003")
 
-            #expect(
+            expect(
                 try await world.post(world.uri + "/donors/\(berta.id)/merge", #"{"donorId": "\#(grace)"}"#).status < 300
             )
-            #expect(try await world.mailStatements() == 1)
+            expect(try await world.mailStatements() == 1)
             let texts = try await world.attachedTexts("yearly-statement", to: "berta")
             #expect(texts.count == 1)
             texts.joined().expect(has: "590.00", "R-000005", "Replaces R-000003, R-000004", "does not certify")
             try await world.get(own, as: berta).pdfText.expect(has: "90.00", lacks: "500.00", "2 Hill", "R-0")
 
-            #expect(
+            expect(
                 try await world.post(world.uri + "/donors/\(berta.id)/separate", #"{"donorId": "\#(grace)"}"#).status
                     < 300
             )
-            #expect(try await world.register("statement").last == "R-000005 cancelled 59000")
+            expect(try await world.register("statement").last == "R-000005 cancelled 59000")
         }
     }
 
@@ -85,9 +86,9 @@ import Testing
             let uri = "/v1/users/me/statements/\(world.organization)?year=2025"
             let original = try await world.get(uri, as: berta).bytes
             try await world.edit("/v1/events/\(world.event)", #"{"name": "Yachts"}"#)
-            #expect(try await world.get(world.uri + "/contacts/\(berta.id)/statement?year=2025").bytes == original)
+            expect(try await world.get(world.uri + "/contacts/\(berta.id)/statement?year=2025").bytes == original)
             try await world.refund(300, ofDonation: donation)
-            #expect(try await world.register("statement") == ["R-000002 cancelled 1000"])
+            expect(try await world.register("statement") == ["R-000002 cancelled 1000"])
             try await world.get(uri, as: berta).pdfText.expect(has: "Replaces R-000002", "7.00")
         }
     }
@@ -101,9 +102,9 @@ import Testing
             }
             try await Self.give(500, asGuest: "Ann Lee", "", world)
             try await world.runJobs()
-            #expect(try await world.mailStatements() == 1)
-            #expect(try await world.get("/v1/users/me/quotas").json["usedMails"].int == 1)
-            #expect(try await world.register() == ["R-000001 valid 500", "R-000002 valid 500"])
+            expect(try await world.mailStatements() == 1)
+            expect(try await world.get("/v1/users/me/quotas").json["usedMails"].int == 1)
+            expect(try await world.register() == ["R-000001 valid 500", "R-000002 valid 500"])
             let texts = try await world.attachedTexts("yearly-statement", to: isGuessRight ? "shared" : "carl")
             try #require(texts.first { $0.contains("77.00") }).expect(lacks: "5.00", "R-0")
         }
@@ -112,15 +113,15 @@ import Testing
     @Test func belowLevelFourTheCountOmitsAnonymousDonorsToo() async throws {
         try await CharityWorld.run { world in
             world.server.backend.level = .realMoney
-            #expect(try await world.client.send(.post, world.uri + "/approve").status < 300)
+            expect(try await world.client.send(.post, world.uri + "/approve").status < 300)
             try await world.give(100, as: world.client.user("berta"))
             try await world.give(200, as: world.client.user("carl"), anonymous: true)
             try await world.recordCheque(300)
-            #expect(try await world.mailStatements() == 2)
+            expect(try await world.mailStatements() == 2)
             for (name, total) in [("berta", "1.00"), ("carl", "2.00"), ("grace", "3.00")] {
                 try await world.attachedTexts("yearly-statement", to: name).joined().expect(has: total)
             }
-            #expect(try await world.register() == [])
+            expect(try await world.register() == [])
         }
     }
 
@@ -132,14 +133,14 @@ import Testing
             let header = try await world.mails("message-to-donors", to: "grace").first?.value("List-Unsubscribe")
             let path = try #require(header?.firstMatch(of: #/://[^/]+([^>]+)/#)?.1)
             let form: HTTPFields = [.contentType: "application/x-www-form-urlencoded"]
-            #expect(
+            expect(
                 try await world.client.send(.post, String(path), form, body: "List-Unsubscribe=One-Click").status < 300
             )
 
             try await world.recordCheque(200, mailed: true)
-            #expect(try await world.mailStatements() == 1)
+            expect(try await world.mailStatements() == 1)
             for notice in ["offline-gift-receipt", "yearly-statement"] {
-                #expect(try await world.mails(notice, to: "grace").map { $0.value("List-Unsubscribe") } == [nil])
+                expect(try await world.mails(notice, to: "grace").map { $0.value("List-Unsubscribe") } == [nil])
             }
         }
     }

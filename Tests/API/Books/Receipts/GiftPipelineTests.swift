@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -119,7 +120,7 @@ import Testing
             try await Self.give(0..<5, world)
             let broken = try #require(Self.rows("donations", world).first)
             world.server.backend.damage(broken.key, .bytes([0xFF]))
-            #expect(try await Self.runJobs(world).failed == 1)
+            expect(try await Self.runJobs(world).failed == 1)
             #expect(Self.receiptMails(world) == 4)
             world.server.backend.damage(broken.key, broken.entry.content)
             try await world.runJobs(after: .seconds(5))
@@ -148,7 +149,7 @@ import Testing
             try await Self.give(0..<2, world)
             let earlier = try await Self.jobs("mail", world).count
             try await Self.commit(Self.jobs("donation-settled", world), world)
-            #expect(try await Self.jobs("mail", world).count - earlier == (isUpgraded ? 0 : 2))
+            expect(try await Self.jobs("mail", world).count - earlier == (isUpgraded ? 0 : 2))
             world.server.backend.level = .newest
             try await Self.runJobs(world)
             #expect(Self.receiptMails(world) == 2)
@@ -162,7 +163,7 @@ import Testing
                 let batch = try await Self.jobs(kind, world)
                 await Self.commit([try #require(batch.last)], world)
                 await Self.commit(batch, world)
-                #expect(try await Self.jobs(kind, world).isEmpty)
+                expect(try await Self.jobs(kind, world).isEmpty)
             }
             try await Self.runJobs(world)
             try await Self.expectNumbers(4, world)
@@ -175,7 +176,7 @@ import Testing
             let donors = try await Self.give(0..<2, world)
             try await Self.commit(Self.jobs("donation-settled", world), world)
             try #require(try await world.client.send(.delete, "/v1/users/\(donors[0].id)").status == 204)
-            #expect(try await Self.runJobs(world).failed == 0 && Self.receiptMails(world) == 1)
+            expect(try await Self.runJobs(world).failed == 0 && Self.receiptMails(world) == 1)
             let stored = (Self.rows("donor-records", world) + Self.rows("donor-words", world)).flatMap { row in
                 if case .bytes(let value) = row.entry.content { row.key + value } else { row.key }
             }
@@ -202,7 +203,7 @@ import Testing
                 await Self.commit([job], world)
                 try await Self.runJobs(world, only: ["mail"])
             }
-            #expect(try await Self.jobs("mail", world).isEmpty && Self.receiptMails(world) == 1)
+            expect(try await Self.jobs("mail", world).isEmpty && Self.receiptMails(world) == 1)
             try await Self.expectNumbers(1, world)
         }
     }

@@ -2,6 +2,7 @@ import Domain
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -22,9 +23,9 @@ import Testing
             try await world.sign()
             for page in pages { try await browser.open(page).text.expect(lacks: "uploads a signature") }
             let donor = #"{"name": "Berta Benz", "address": "3 Ring"}"#
-            #expect(try await world.post(world.uri + "/receipts/R-1/replace", donor).status == 200)
-            #expect(try await world.get(world.uri + "/receipts/R-2").json["taxReceipt"] == .bool(true))
-            #expect(try await world.get(world.uri + "/receipts/R-2/paper").text.contains("/Subtype /Image"))
+            expect(try await world.post(world.uri + "/receipts/R-1/replace", donor).status == 200)
+            expect(try await world.get(world.uri + "/receipts/R-2").json["taxReceipt"] == .bool(true))
+            expect(try await world.get(world.uri + "/receipts/R-2/paper").text.contains("/Subtype /Image"))
         }
     }
 
@@ -35,21 +36,21 @@ import Testing
             let gift = try await world.create("/v1/donations", world.cardGift(900, CharityWorld.taxDetails), as: berta)
             let original = try await world.get("/v1/donations/\(gift)/receipt", as: berta).bytes
             try await world.choose(country: "CA", signed: false)
-            #expect(try await world.get(world.uri + "/receipt-settings").json["hasSignature"] == .bool(true))
-            #expect(try await world.get(uri).headers[.cacheControl] == "no-store")
-            #expect(try await world.get(uri, as: berta).status == 403)
-            #expect(try await world.put("/receipt-signature", "<svg/>").status == 422)
+            expect(try await world.get(world.uri + "/receipt-settings").json["hasSignature"] == .bool(true))
+            expect(try await world.get(uri).headers[.cacheControl] == "no-store")
+            expect(try await world.get(uri, as: berta).status == 403)
+            expect(try await world.put("/receipt-signature", "<svg/>").status == 422)
 
-            #expect(try await world.client.send(.delete, uri, as: world.owner).status == 204)
-            #expect(try await world.get(uri).status == 404)
-            #expect(try await world.get("/v1/donations/\(gift)/receipt", as: berta).bytes == original)
+            expect(try await world.client.send(.delete, uri, as: world.owner).status == 204)
+            expect(try await world.get(uri).status == 404)
+            expect(try await world.get("/v1/donations/\(gift)/receipt", as: berta).bytes == original)
             try await world.refund(100, ofDonation: gift)
-            #expect(try await world.register() == ["R-000001 replaced 900", "R-000002 valid 800"])
-            #expect(try await world.get(world.uri + "/receipts/R-2").json["taxReceipt"] == .bool(false))
+            expect(try await world.register() == ["R-000001 replaced 900", "R-000002 valid 800"])
+            expect(try await world.get(world.uri + "/receipts/R-2").json["taxReceipt"] == .bool(false))
 
             try await world.sign()
             let successor = #"{"country": "CA", "signatory": "Noel Roy", "placeOfIssue": "Halifax"}"#
-            #expect(try await world.put("/receipt-settings", successor).json["hasSignature"] == .bool(false))
+            expect(try await world.put("/receipt-settings", successor).json["hasSignature"] == .bool(false))
         }
     }
 }

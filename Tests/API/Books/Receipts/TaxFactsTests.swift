@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import NIOCore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -94,7 +95,7 @@ import Testing
             }
             try await world.runJobs(after: .seconds(600))
             for amount in [700, 800] {
-                #expect(try await scene.receipt(for: amount)["gifts"].array?.first?["date"].string == day)
+                expect(try await scene.receipt(for: amount)["gifts"].array?.first?["date"].string == day)
             }
             let listed = try await world.get(world.uri + "/gifts?from=\(day)&to=\(day)").json["items"].array
             #expect(listed?.map { $0["amount"].int } == [700])
@@ -151,7 +152,7 @@ import Testing
             let refused = try await browser.send(browser.open("/reservations/\(seat)").form(), fields)
             refused.text.expect(has: "full UK postcode")
             _ = try await browser.send(refused.form(), ["postalCode": "BA1 1AA"])
-            #expect(try await scene.receipt(for: 2_000)["name"].string == "Berta Benz")
+            expect(try await scene.receipt(for: 2_000)["name"].string == "Berta Benz")
             let mail = try #require(try await scene.world.mails("donation-receipt", to: "berta").last)
             mail.firstText.expect(has: "Your Gift Aid declaration covers this gift")
         }
@@ -162,7 +163,7 @@ import Testing
             let world = scene.world
             let both = scene.gift(.init(claim: .giftAid, amount: 100), PaymentScene.card)
                 .replacing(#""town""#, with: #""company": "Benz Tools", "town""#)
-            #expect(try await world.post("/v1/donations", both, as: scene.user).status == 422)
+            expect(try await world.post("/v1/donations", both, as: scene.user).status == 422)
             let enduring = scene.gift(.init(claim: .giftAid, amount: 100), PaymentScene.card)
                 .replacing(#""gift"}"#, with: #""all"}"#)
             try await scene.post("/v1/donations", enduring, as: scene.user)
@@ -176,7 +177,7 @@ import Testing
                 "benefit": "Lot 7", "valueReceived": 300}
                 """
             try await scene.post(world.uri + "/offline-gifts", lot)
-            #expect(
+            expect(
                 try await world.get(world.uri + "/gifts.csv").columns("Amount", "Gift Aid", "Value received") == [
                     ["3.00", "no", "0.00"], ["2.00", "yes", "0.00"], ["1.00", "yes", "0.00"], ["4.00", "no", "3.00"],
                 ]

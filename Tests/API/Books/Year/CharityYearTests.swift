@@ -1,5 +1,6 @@
 import Foundation
 import HTTPTypes
+import TestAssertions
 import TestTier
 import Testing
 
@@ -25,7 +26,7 @@ import Testing
                 try await year.compareDocuments()
             }
             #expect(year.performed == Set(CharityYear.Action.allCases))
-            #expect(try await scene.client.send(.get, "/v1/jobs?status=dead").json["items"].array == [])
+            expect(try await scene.client.send(.get, "/v1/jobs?status=dead").json["items"].array == [])
         }
     }
 }

@@ -7,6 +7,7 @@ import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
 import NIOCore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -92,7 +93,7 @@ import Testing
 
         func erase(_ user: TestUser) async throws {
             let password = #"{"password": "\#(user.password)"}"#
-            #expect(try await world.client.send(.delete, "/v1/users/me", as: user, body: password).status < 300)
+            expect(try await world.client.send(.delete, "/v1/users/me", as: user, body: password).status < 300)
         }
     }
 
@@ -111,10 +112,10 @@ import Testing
                 body: nil
             )
             #expect(other.body.readableBytes == first.html.utf8.count)
-            #expect(try await crowd.open("?lang=de").html.contains(#"<html lang="de">"#))
+            expect(try await crowd.open("?lang=de").html.contains(#"<html lang="de">"#))
 
             try await crowd.pass(CauseStates.maxAge)
-            #expect(try await crowd.open("?utm_source=card").text.contains("1 gift"))
+            expect(try await crowd.open("?utm_source=card").text.contains("1 gift"))
         }
     }
 
@@ -126,7 +127,7 @@ import Testing
             for _ in 0..<3 { forms.append(try await crowd.open().form().fields) }
             #expect(forms.allSatisfy { $0["own"] == "" && $0["message"] == "" })
             for name in ["attempt", "guest"] { #expect(Set(forms.compactMap { $0[name] }).count == forms.count) }
-            #expect(try await crowd.open("?attempt=%22%3E%3Cb%3E").html.contains("\"><b>\"") == false)
+            expect(try await crowd.open("?attempt=%22%3E%3Cb%3E").html.contains("\"><b>\"") == false)
         }
     }
 
@@ -140,7 +141,7 @@ import Testing
             for user in users {
                 let page = try await crowd.browser(user).open(crowd.path)
                 let fields = try page.form().fields
-                #expect(try fields["token"] == page.form("/sign-out").fields["token"] && fields["guest"] == nil)
+                expect(try fields["token"] == page.form("/sign-out").fields["token"] && fields["guest"] == nil)
                 #expect(attempts.insert(fields["attempt"] ?? "").inserted)
                 #expect(page.text.contains("$43.21") == (user.id == users[1].id))
                 #expect(users.filter { page.text.lowercased().contains($0.username) }.map(\.id) == [user.id])
@@ -155,12 +156,12 @@ import Testing
             let (world, browser) = (crowd.world, try await crowd.browser(crowd.world.owner))
             try await world.give(500, as: world.owner)
             let thanks = "/me/gifts/" + (try await world.give(700, as: world.owner))
-            #expect(try await crowd.open().text.contains("0 gifts"))
-            #expect(try await browser.open(thanks).text.contains("$12"))
+            expect(try await crowd.open().text.contains("0 gifts"))
+            expect(try await browser.open(thanks).text.contains("$12"))
 
             try await crowd.pass(CauseStates.maxAge)
             try await world.give(100, as: world.owner)
-            #expect(try await browser.open(thanks).text.contains("$12"), "a state that has the gift is used")
+            expect(try await browser.open(thanks).text.contains("$12"), "a state that has the gift is used")
         }
     }
 
@@ -168,21 +169,21 @@ import Testing
         try await Crowd.run { crowd in
             let feed = CauseFeed(crowd.world.server.platform, crowd.states)
             var viewer = FeedViewer(try await feed.follow(crowd.id, for: nil))
-            #expect(await viewer.next() != nil)
-            #expect(try await crowd.world.client.send(.post, "/v1/events/\(crowd.id)/hide").status == 200)
-            #expect(await viewer.next() == nil)
-            #expect(try await crowd.open().status == 404)
-            #expect(try await crowd.browser(crowd.world.owner).open(crowd.path).status == 200)
-            for part in ["", "/total", "/live"] { #expect(try await crowd.open(part).status == 404) }
+            expect(await viewer.next() != nil)
+            expect(try await crowd.world.client.send(.post, "/v1/events/\(crowd.id)/hide").status == 200)
+            expect(await viewer.next() == nil)
+            expect(try await crowd.open().status == 404)
+            expect(try await crowd.browser(crowd.world.owner).open(crowd.path).status == 200)
+            for part in ["", "/total", "/live"] { expect(try await crowd.open(part).status == 404) }
         }
     }
 
     @Test func aSignedInVisitorSeesAChangeToTheCauseAtOnce() async throws {
         try await Crowd.run { crowd in
             let browser = try await crowd.browser(crowd.world.client.user("berta"))
-            #expect(try await crowd.world.client.send(.post, "/v1/events/\(crowd.id)/hide").status == 200)
-            #expect(try await browser.open(crowd.path).status == 404)
-            #expect(try await crowd.open().status == 404)
+            expect(try await crowd.world.client.send(.post, "/v1/events/\(crowd.id)/hide").status == 200)
+            expect(try await browser.open(crowd.path).status == 404)
+            expect(try await crowd.open().status == 404)
         }
     }
 
@@ -193,13 +194,13 @@ import Testing
             try await crowd.pass(CauseStates.maxAge)
             let feed = CauseFeed(world.server.platform, crowd.states)
             var early = FeedViewer(try await feed.follow(crowd.id, for: nil))
-            #expect(await early.next()?.lowercased().contains("berta") == true)
+            expect(await early.next()?.lowercased().contains("berta") == true)
 
             try await crowd.erase(donor)
             try await crowd.pass(CauseStates.maxAge)
-            #expect(try await !crowd.open().html.lowercased().contains("berta"))
+            expect(try await !crowd.open().html.lowercased().contains("berta"))
             var late = FeedViewer(try await feed.follow(crowd.id, for: nil))
-            #expect(await late.next()?.lowercased().contains("berta") == false)
+            expect(await late.next()?.lowercased().contains("berta") == false)
             for viewer in [early, late] { viewer.leave() }
         }
     }
@@ -225,7 +226,7 @@ import Testing
             let donor = try await crowd.world.client.user("berta")
             try await crowd.give(as: donor, choosing: "anonymous")
             crowd.advance(by: CauseStates.maxAge)
-            #expect(try await crowd.browser(donor).open(crowd.path).text.contains("1 gift"))
+            expect(try await crowd.browser(donor).open(crowd.path).text.contains("1 gift"))
             let state = try #require(crowd.states.shared(crowd.id))
             let other = try await crowd.browser(crowd.world.client.user("carla"))
             for page in [try await crowd.open(), try await other.open(crowd.path)] {
@@ -258,7 +259,7 @@ import Testing
         let pending = PendingRendering()
         async let rendering = pending.value()
         _ = PendingRendering.Promise(pending)
-        #expect(await rendering == nil)
+        expect(await rendering == nil)
     }
 
     @Test func aCrowdOnManyCausesMakesThemAllBusy() {

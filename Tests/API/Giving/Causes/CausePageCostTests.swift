@@ -1,6 +1,7 @@
 import Domain
 import ModelStore
 import NIOConcurrencyHelpers
+import TestAssertions
 import Testing
 
 @testable import APIGiving
@@ -24,12 +25,12 @@ import Testing
     @Test func aCauseTakesOneSnapshotAndASignedInVisitorTwoMore() async throws {
         try await CheckoutScene.run { scene in
             let (browser, path) = (Browser(scene.client.client), "/causes/\(scene.event)?amount=5")
-            #expect(try await snapshots(of: path, browser) == 1)
+            expect(try await snapshots(of: path, browser) == 1)
             _ = try await browser.send(
                 browser.open("/sign-in").form(),
                 ["username": scene.payer.username, "password": scene.payer.password]
             )
-            #expect(try await snapshots(of: path, browser) == 3)
+            expect(try await snapshots(of: path, browser) == 3)
         }
     }
 

@@ -2,6 +2,7 @@ import Domain
 import FoundationEssentials
 import HTTPTypes
 import NIOConcurrencyHelpers
+import TestAssertions
 import Testing
 
 @testable import API
@@ -20,11 +21,11 @@ import Testing
             ]
             let wrong = try await browser.send(form, typed)
             #expect(wrong.status == 422 && wrong.text.contains("The end must be after the start."))
-            #expect(try wrong.form().fields["description"] == "Soup & bread")
+            expect(try wrong.form().fields["description"] == "Soup & bread")
             typed.merge(["endsAt": "2031-09-20T22:00", "goal": "1,500"]) { $1 }
             let made = try await browser.send(wrong.form(), typed)
             #expect(made.address.hasSuffix("/tickets"), "\(made.text)")
-            #expect(try await browser.send(wrong.form(), typed).address == made.address)
+            expect(try await browser.send(wrong.form(), typed).address == made.address)
             let dashboard = String(made.address.dropLast("/tickets".count))
 
             let type = try await browser.open(dashboard + "/tickets/new").form()
@@ -41,7 +42,7 @@ import Testing
             // A concurrent change is not silently overwritten.
             let stale = try await browser.send(first, ["name": "Early supper"])
             #expect(stale.status == 412 && stale.text.contains("Someone else has changed this event."))
-            #expect(try await browser.send(stale.form()).text.contains("Early supper"))
+            expect(try await browser.send(stale.form()).text.contains("Early supper"))
         }
     }
 
@@ -83,7 +84,7 @@ import Testing
             let given = try await scene.client.send(.post, "/v1/donations", headers, body: gift)
             #expect(given.status == 201, "\(given.text)")
             let dashboard = "/organize/\(scene.event)"
-            #expect(try await browser.open("/organize").text.contains("Run for the well"))
+            expect(try await browser.open("/organize").text.contains("Run for the well"))
             let overview = try await browser.open(dashboard)
             #expect(overview.text.contains("Raised $40") && overview.text.contains("gift $40"), "\(overview.text)")
             let gifts = try await browser.open(dashboard + "/gifts")
@@ -92,7 +93,7 @@ import Testing
             let single = try await browser.open(String(link))
             #expect(single.text.contains(#/\$40\.00 to Run for the well , (noon|midnight|[0-9])/#), "\(single.text)")
             let form = try single.form()
-            #expect(
+            expect(
                 try await browser.send(form, ["amount": "50"]).text.contains("This is more than remains of this gift.")
             )
             for _ in 0..<2 {
@@ -104,7 +105,7 @@ import Testing
             let asked = try await browser.send(request, account)
             #expect(asked.text.contains("Awaiting approval") && asked.text.contains("Available now $5.00"))
             let cancel = try #require(asked.html.firstMatch(of: #/action="([^"]*/cancel)"/#)?.1)
-            #expect(try await browser.send(asked.form(String(cancel))).text.contains("Request cancelled"))
+            expect(try await browser.send(asked.form(String(cancel))).text.contains("Request cancelled"))
         }
     }
 
@@ -120,11 +121,11 @@ import Testing
             #expect(sales.text.contains("Ada Two tickets") && sales.text.contains("$24.00 Paid"), "\(sales.text)")
             let link = try #require(sales.html.firstMatch(of: #/href="([^"]*/sales/[0-9]+)"/#)?.1)
             let page = try await browser.open(String(link))
-            #expect(try await browser.send(page.form()).text.contains("Please choose tickets, or type an amount"))
+            expect(try await browser.send(page.form()).text.contains("Please choose tickets, or type an amount"))
             let box = try #require(page.html.firstMatch(of: #/name="(ticket[0-9]+)"/#)?.1)
             let done = try await browser.send(page.form(), [String(box): "yes"])
             #expect(done.text.contains("Refunded $12.00"), "\(done.text)")
-            #expect(try await scene.places().sold == 1)
+            expect(try await scene.places().sold == 1)
         }
     }
 
@@ -134,7 +135,7 @@ import Testing
             let address = "/events/\(scene.event)"
             _ = try await guest.send(guest.send(guest.open(address).form(), ["places1": "1"]).form())
             for _ in 0..<7 { _ = try await guest.send(guest.open(address).form(), ["places1": "1"]) }
-            #expect(try await scene.places().held == 7)
+            expect(try await scene.places().held == 7)
             let browser = Browser(scene.client.client)
             let gate = ["username": "organizer", "password": scene.organizer.password]
             _ = try await browser.send(browser.open("/sign-in").form(), gate)
@@ -157,7 +158,7 @@ import Testing
             server.cluster.state.withLockedValue { $0.failure = .refused("node 2 is down") }
             let refused = try await browser.send(browser.open("/console/nodes/1/drain").form())
             #expect(refused.status == 409 && refused.text.contains("Node 2 is down"))
-            #expect(try await browser.open("/console/jobs").text.contains("There are none."))
+            expect(try await browser.open("/console/jobs").text.contains("There are none."))
         }
     }
 

@@ -2,6 +2,7 @@ import Domain
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -20,7 +21,7 @@ import Testing
             let long = try await owner.send(owner.open(editor).form(), ["headline": String(repeating: "a", count: 81)])
             #expect(long.status == 422)
             let typed = ["headline": "Dry <homes>", "text": "We mend roofs.", "cause": boats]
-            #expect(try await owner.send(owner.open(editor).form(), typed).text.contains("Saved."))
+            expect(try await owner.send(owner.open(editor).form(), typed).text.contains("Saved."))
 
             let (profiles, id) = (world.server.platform.profiles, try #require(OrganizationID(world.organization)))
             let actor = Actor(user: try #require(UserID(world.owner.id)), roles: [])
@@ -45,9 +46,9 @@ import Testing
                         && !html.contains("scene-table-dusk")
                 )
             }
-            #expect(try await visitor.open(root + "c.png").headers[.contentType] == "image/png")
-            #expect(try await visitor.open(root + "b-large.jpg").status == 200)
-            #expect(try await visitor.open(root + "a-large.jpg").status == 404)
+            expect(try await visitor.open(root + "c.png").headers[.contentType] == "image/png")
+            expect(try await visitor.open(root + "b-large.jpg").status == 200)
+            expect(try await visitor.open(root + "a-large.jpg").status == 404)
         }
     }
 
@@ -84,10 +85,10 @@ import Testing
                 """
             try await world.put("/profile", profile)
             try await world.put("/receipt-settings", #"{"country": "GB"}"#)
-            #expect(try await owner.open(path).text.contains("Next steps (1)"))
+            expect(try await owner.open(path).text.contains("Next steps (1)"))
             let editor = try await owner.open("/organizations/\(world.organization)/home-page")
             _ = try await owner.send(editor.form(), ["text": "We mend roofs."])
-            #expect(try await !owner.open(path).text.contains("Next steps"))
+            expect(try await !owner.open(path).text.contains("Next steps"))
         }
     }
 

@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -18,13 +19,13 @@ import Testing
             let options = #", "coverFee": true, "inHonorOf": "Grandma", "showName": true, "allowContact": true"#
             let made = try await scene.donate(4_000, options, key: "a")
             #expect(made.json["amount"].int == 4_151 && made.json["options"]["coveredFee"].int == 151, "\(made.text)")
-            #expect(try await scene.donate(4_000, options, key: "a").bytes == made.bytes)
+            expect(try await scene.donate(4_000, options, key: "a").bytes == made.bytes)
             #expect(scene.charges.sorted() == [1_000, 4_151])
             let path = "/v1/events/\(scene.event)/supporters"
             let seen = try await scene.client.send(.get, path, as: scene.client.user("stranger"))
             #expect(seen.json["items"].array?.map { $0["name"].string != nil } == [true, false])
             #expect(!seen.text.contains("Grandma"))
-            #expect(try await scene.client.send(.get, path, as: scene.organizer).text.contains("Grandma"))
+            expect(try await scene.client.send(.get, path, as: scene.organizer).text.contains("Grandma"))
         }
     }
 
@@ -61,7 +62,7 @@ import Testing
         try await CheckoutScene.run { scene in
             let source = CheckoutScene.card("tok_ok") + #", "coverFee": true, "inHonorOf": "Grandma""#
             let made = try await scene.give(4_000, source, interval: "weekly")
-            #expect(try await scene.patch(made, #"{"amount": 2000}"#).json["options"]["coveredFee"].int == 88)
+            expect(try await scene.patch(made, #"{"amount": 2000}"#).json["options"]["coveredFee"].int == 88)
             try await scene.pass(8 * 86_400, steps: 8)
             try await scene.pass(60, steps: 3)
             let last = try #require(try await scene.get("/v1/users/me/donations")["items"].array?.first)
@@ -77,7 +78,7 @@ import Testing
                 ("amount=40&fee=on&source=wallet", "Give $40"),
             ]
             for (query, label) in labels {
-                #expect(try await browser.open("\(cause)/total?\(query)").html.hasPrefix(label + "\n"))
+                expect(try await browser.open("\(cause)/total?\(query)").html.hasPrefix(label + "\n"))
             }
             try await browser.signUp("ada")
             try await GivingPageTests.fill(browser, "100")
@@ -88,13 +89,13 @@ import Testing
                 let refused = try await browser.send(form, ["own": typed, "source": "wallet"])
                 #expect(refused.status == 422 && refused.text.contains(text), "\(refused.text)")
             }
-            #expect(try await GivingPageTests.raised(server, cause) == 0)
+            expect(try await GivingPageTests.raised(server, cause) == 0)
             let thanks = try await browser.send(
                 form,
                 ["own": "0.500", "source": "wallet", "tribute": "<b>Gran", "public": "on"]
             )
             #expect(thanks.text.contains("Your $0.50 has arrived") && thanks.html.contains("&lt;b&gt;Gran"))
-            #expect(try await browser.open(cause).text.split(separator: "Latest gifts").last?.contains("Ada") == true)
+            expect(try await browser.open(cause).text.split(separator: "Latest gifts").last?.contains("Ada") == true)
         }
     }
 
@@ -117,7 +118,7 @@ import Testing
             #expect(scene.charges.sorted() == (card == .ok ? [500, 1_200] : [1_200]))
             #expect(raised == (card == .ok ? 500 : 0) && isTold == (card != .ok))
             #expect((reservation["giftDonationId"].string != nil) == (card == .ok))
-            #expect(
+            expect(
                 try await scene.client.send(.delete, held + "/gift", as: scene.payer).status
                     == (card == .ok ? 409 : 204)
             )
@@ -137,7 +138,7 @@ import Testing
                 #expect(paid.text.contains("including your gift of $7.50"), "\(paid.text)")
             }
             try await scene.server.platform.work.workers.drain()
-            #expect(try await GivingPageTests.raised(scene.server, "/causes/\(scene.event)") == 750)
+            expect(try await GivingPageTests.raised(scene.server, "/causes/\(scene.event)") == 750)
         }
     }
 }

@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import NIOCore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -58,13 +59,13 @@ import Testing
                 let again = try await browser.send(form, ["amount": "own", "own": "12,50", "source": "wallet"])
                 #expect(again.address == thanks.address)
             }
-            #expect(try await Self.raised(server, cause) == 1_250)
+            expect(try await Self.raised(server, cause) == 1_250)
             // Reusing the form with another amount needs a confirmation.
             let other = try await browser.send(form, ["amount": "15", "own": "", "source": "wallet"])
             #expect(other.text.contains("You have given with this form already"))
-            #expect(try await Self.raised(server, cause) == 1_250)
-            #expect(try await browser.send(other.form()).text.contains("Your $15 has arrived"))
-            #expect(try await Self.raised(server, cause) == 2_750)
+            expect(try await Self.raised(server, cause) == 1_250)
+            expect(try await browser.send(other.form()).text.contains("Your $15 has arrived"))
+            expect(try await Self.raised(server, cause) == 2_750)
             let mine = try await browser.open("/me")
             #expect(mine.text.contains("$12.50") && mine.text.contains("$72.50"))
             let receipt = try await browser.open(String(thanks.address.prefix { $0 != "#" }) + "/receipt")
@@ -97,8 +98,8 @@ import Testing
             let wrong = try await browser.send(refused.form(), ["amount": "own", "own": "a lot"])
             #expect(wrong.status == 422)
             #expect(wrong.text.contains("Please enter an amount"))
-            #expect(try wrong.form().fields["own"] == "a lot")
-            #expect(try await Self.raised(server, cause) == 0)
+            expect(try wrong.form().fields["own"] == "a lot")
+            expect(try await Self.raised(server, cause) == 0)
         }
     }
 
@@ -122,11 +123,11 @@ import Testing
             #expect(choice.address.hasPrefix(cause + "/card"))
             let ready = try await Self.card("tok_ok", browser, choice)
             #expect(ready.text.contains("Pay $40"))
-            #expect(try await Self.raised(server, cause) == 0)
+            expect(try await Self.raised(server, cause) == 0)
             let thanks = try await browser.send(ready.form())
             #expect(thanks.text.contains("Your $40 has arrived"), "\(thanks.text)")
-            #expect(try await browser.send(ready.form()).address == thanks.address)
-            #expect(try await Self.raised(server, cause) == 4_000)
+            expect(try await browser.send(ready.form()).address == thanks.address)
+            expect(try await Self.raised(server, cause) == 4_000)
         }
     }
 
@@ -147,7 +148,7 @@ import Testing
                 #expect(fields[name] == value)
                 for page in [gate, back, choice, ready] { #expect(!page.address.contains(name)) }
             }
-            #expect(try await browser.send(ready.form()).text.contains("Your $40 has arrived"))
+            expect(try await browser.send(ready.form()).text.contains("Your $40 has arrived"))
 
             // The gift has deleted the draft, and the card page offers no payment without it.
             let late = try await browser.open(ready.address)
@@ -167,7 +168,7 @@ import Testing
             #expect(refused.text.contains("Your card was declined. You have not been charged"))
             let thanks = try await browser.send(Self.card("tok_ok", browser, refused).form())
             #expect(thanks.text.contains("Your $40 has arrived"))
-            #expect(try await Self.raised(server, cause) == 4_000)
+            expect(try await Self.raised(server, cause) == 4_000)
         }
     }
 
@@ -193,9 +194,9 @@ import Testing
             #expect(waiting.text.contains("We are still confirming your payment"), "\(waiting.text)")
             #expect(!waiting.text.lowercased().contains("fail"))
             #expect(waiting.html.contains("updates itself"))
-            #expect(try await browser.open("/me").text.contains("Pending"))
+            expect(try await browser.open("/me").text.contains("Pending"))
             server.backend.advance(by: .seconds(10))
-            #expect(try await browser.open(waiting.address).text.contains("Your $40 has arrived"))
+            expect(try await browser.open(waiting.address).text.contains("Your $40 has arrived"))
         }
     }
 
@@ -224,14 +225,14 @@ import Testing
             server.backend.failures = .none
             let thanks = try await browser.send(form, ["amount": "15", "source": "wallet"])
             #expect(thanks.text.contains("Your $15 has arrived"), "\(thanks.text)")
-            #expect(try await Self.raised(server, cause) == 1_500)
+            expect(try await Self.raised(server, cause) == 1_500)
         }
     }
 
     @Test func withoutALeaderTheLastFiguresAreShownWithTheirAge() async throws {
         try await Self.browse { server, browser, cause in
-            #expect(try await browser.open(cause).text.contains("$0 raised of $100"))
-            #expect(try await browser.open("/").text.contains("A well"))
+            expect(try await browser.open(cause).text.contains("$0 raised of $100"))
+            expect(try await browser.open("/").text.contains("A well"))
             server.backend.failures = .init(noLeader: 1_000)
             let old = try await browser.open(cause)
             #expect(old.status == 200)
@@ -255,7 +256,7 @@ import Testing
                 #expect(!page.html.contains("<script>"))
                 #expect(!page.html.contains(#/ on[a-z]+="/#))
             }
-            #expect(try await browser.open(cause).html.contains(EscapedText().escapeText(text)))
+            expect(try await browser.open(cause).html.contains(EscapedText().escapeText(text)))
         }
     }
 
@@ -266,7 +267,7 @@ import Testing
                 let found = try await browser.open("/?q=" + URLText.encoded(words))
                 #expect(found.text.contains("Das Café am Markt"), "\(words)")
             }
-            #expect(try await browser.open("/?q=garden").text.contains("No results match all these words"))
+            expect(try await browser.open("/?q=garden").text.contains("No results match all these words"))
         }
     }
 
@@ -276,7 +277,7 @@ import Testing
             let feed = CauseFeed(server.platform, CauseStates(server.platform))
             var viewer = FeedViewer(try await feed.follow(id, for: nil))
             defer { viewer.leave() }
-            #expect(await viewer.next()?.contains("No gifts yet") == true)
+            expect(await viewer.next()?.contains("No gifts yet") == true)
         }
     }
 }

@@ -2,6 +2,7 @@ import Domain
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -31,7 +32,7 @@ import Testing
     @Test func aQueuedMailIsDroppedIfConsentIsWithdrawn() async throws {
         try await DonorWorld.run { world in
             try await world.record(1, #", "donor": {"name": "Cy", "email": "cy@example.net", "allowContact": true}"#)
-            #expect(try await world.client.send(.post, world.root + "/approve").status < 300)
+            expect(try await world.client.send(.post, world.root + "/approve").status < 300)
             let message = #"{"audience": "donors", "subject": "Thanks", "text": "We built it."}"#
             try await world.post(world.root + "/messages", message)
             try await world.runJobs()
@@ -39,7 +40,7 @@ import Testing
             let link = try #require(first.text.firstMatch(of: #/\/v1/unsubscribe/[a-z0-9]+/#))
             try await world.post(world.root + "/messages", message)
             try await Self.runJobs(calls: false, world)
-            #expect(try await world.client.send(.post, String(link.0), [.authorization: ""]).status == 204)
+            expect(try await world.client.send(.post, String(link.0), [.authorization: ""]).status == 204)
             try await Self.runJobs(calls: true, world)
             #expect(world.mails("message-to-donors").count == 1)
         }
@@ -55,7 +56,7 @@ import Testing
             switch change {
             case .nothing: break
             case .blockedAddress: _ = try await platform.services.database.transact { try await $0.stopMail(to: id) }
-            case .blockedAccount: #expect(try await world.client.send(.post, "/v1/users/\(ada.id)/block").status < 300)
+            case .blockedAccount: expect(try await world.client.send(.post, "/v1/users/\(ada.id)/block").status < 300)
             case .erasure:
                 let body = #"{"password": "\#(ada.password)"}"#
                 let response = try await world.client.send(.delete, "/v1/users/me", as: ada, body: body)

@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -41,11 +42,11 @@ import Testing
             // Reusing the form with another choice needs a confirmation.
             let other = try await browser.send(form, ["amount": "40", "source": "wallet"])
             #expect(other.text.contains("You have given with this form already. To give $40 as well, send it again"))
-            #expect(try await GivingPageTests.raised(server, cause) == 4_000)
+            expect(try await GivingPageTests.raised(server, cause) == 4_000)
             let list = try await browser.open("/me/recurring")
             #expect(list.text.contains("A well Active Next on 15 July"), "\(list.text)")
             #expect(list.html.matches(of: #/\/end"/#).count == 1)
-            #expect(try await browser.open("/me").text.contains("wallet, recurring"))
+            expect(try await browser.open("/me").text.contains("wallet, recurring"))
         }
     }
 
@@ -56,15 +57,15 @@ import Testing
             let choice = try await browser.send(browser.open(cause).form(), wish)
             let refused = try await browser.send(GivingPageTests.card("tok_declined", browser, choice).form())
             #expect(refused.status == 402)
-            #expect(try await browser.open("/me/recurring").text.contains("You have no recurring gifts"))
+            expect(try await browser.open("/me/recurring").text.contains("You have no recurring gifts"))
             let ready = try await GivingPageTests.card("tok_ok", browser, refused)
             #expect(ready.text.contains("$40 every year for A well"), "\(ready.text)")
             #expect(ready.text.contains("You pay $40 when you press the button, and then every year until you end it."))
             let thanks = try await browser.send(ready.form())
             #expect(thanks.text.contains("Your $40 has arrived"), "\(thanks.text)")
-            #expect(try await browser.send(ready.form()).address == thanks.address)
-            #expect(try await GivingPageTests.raised(server, cause) == 4_000)
-            #expect(try await browser.open("/me/recurring").text.contains("from your card"))
+            expect(try await browser.send(ready.form()).address == thanks.address)
+            expect(try await GivingPageTests.raised(server, cause) == 4_000)
+            expect(try await browser.open("/me/recurring").text.contains("from your card"))
         }
     }
 
@@ -80,8 +81,8 @@ import Testing
             #expect(list.text.contains("Pending The first gift has not been paid yet."))
             #expect(!list.text.lowercased().contains("fail"))
             server.backend.advance(by: .seconds(10))
-            #expect(try await browser.open(waiting.address).text.contains("Your $40 has arrived"))
-            #expect(try await browser.open("/me/recurring").text.contains("Active Next on 15 July"))
+            expect(try await browser.open(waiting.address).text.contains("Your $40 has arrived"))
+            expect(try await browser.open("/me/recurring").text.contains("Active Next on 15 July"))
         }
     }
 
@@ -96,8 +97,8 @@ import Testing
             let early = try await browser.send(form, ["source": "wallet"])
             #expect(early.status == 409)
             #expect(early.text.contains("Recurring gifts are not available yet."), "\(early.text)")
-            #expect(try early.form().fields["interval"] == "monthly")
-            #expect(try await GivingPageTests.raised(server, cause) == 0)
+            expect(try early.form().fields["interval"] == "monthly")
+            expect(try await GivingPageTests.raised(server, cause) == 0)
         }
     }
 
@@ -152,7 +153,7 @@ import Testing
             let list = try await browser.open("/me/recurring")
             #expect(list.text.contains("Not paid yet \(words), and no money was taken."), "\(list.text)")
             #expect(list.text.contains("We will try again on 23 June"))
-            #expect(try await GivingPageTests.raised(server, cause) == 6_000)
+            expect(try await GivingPageTests.raised(server, cause) == 6_000)
         }
     }
 
@@ -184,7 +185,7 @@ import Testing
                 #expect(gate.address == "/sign-in?next=" + URLText.encoded(page))
             }
             try await browser.signUp("ada")
-            #expect(try await browser.open("/me/recurring/5/end").status == 404)
+            expect(try await browser.open("/me/recurring/5/end").status == 404)
         }
     }
 
@@ -196,7 +197,7 @@ import Testing
                 #"<a href="/me/recurring" aria-current="page">Recurring gifts</a>"#,
                 #"<a href="/me/statements">Annual statements</a>"#,
             ]
-            #expect(try await browser.open("/me/recurring").html.contains(links.joined(separator: " ")))
+            expect(try await browser.open("/me/recurring").html.contains(links.joined(separator: " ")))
         }
     }
 }

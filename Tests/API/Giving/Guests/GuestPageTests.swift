@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import HTTPTypes
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -22,8 +23,8 @@ import Testing
             let thanks = try await scene.payByCard(browser)
             #expect(thanks.text.contains("Your $40 has arrived"), "\(thanks.text)")
             #expect(scene.world.sessions(at: scene.now).count == 1)
-            #expect(try await browser.open(thanks.address + "/receipt").text.contains("Vera Verity"))
-            #expect(try await browser.open("/me/gifts").address == "/guest")
+            expect(try await browser.open(thanks.address + "/receipt").text.contains("Vera Verity"))
+            expect(try await browser.open("/me/gifts").address == "/guest")
         }
     }
 
@@ -33,7 +34,7 @@ import Testing
             let (browser, cause) = (Browser(scene.client.client), "/causes/\(scene.event)")
             let label = interval == "once" ? "Give $41.51" : "Give $41.51 every month"
             let query = "?amount=40&fee=on&interval=\(interval)"
-            #expect(try await browser.open(cause + "/total" + query).html.hasPrefix(label + "\n"))
+            expect(try await browser.open(cause + "/total" + query).html.hasPrefix(label + "\n"))
             // The form has neither of these fields.
             let page = try await browser.open(cause + query + "&source=wallet&to-7=5")
             #expect(page.html.contains("data-label=\"\(label)\""))
@@ -49,8 +50,8 @@ import Testing
             let form = try await browser.open("/causes/\(scene.event)").form()
             let wrong = try await browser.send(form, Self.typed(["email": "vera@", "amount": "40"]))
             #expect(wrong.status == 422 && wrong.html.matches(of: #/aria-invalid="true"/#).count == 1)
-            #expect(try wrong.form().fields["name"] == "Vera Verity")
-            #expect(try await browser.send(form, ["sign-in": "1"]).address.hasPrefix("/sign-in?next="))
+            expect(try wrong.form().fields["name"] == "Vera Verity")
+            expect(try await browser.send(form, ["sign-in": "1"]).address.hasPrefix("/sign-in?next="))
         }
     }
 
@@ -79,12 +80,12 @@ import Testing
 
             let other = Browser(scene.client.client)
             let link = try #require(try await scene.links("/guest/open").first)
-            #expect(try await other.open("/guest/open?token=\(link)").address.hasPrefix("/me/gifts/"))
+            expect(try await other.open("/guest/open?token=\(link)").address.hasPrefix("/me/gifts/"))
             let list = try await other.open("/me/recurring")
             let end = try #require(list.html.firstMatch(of: #/href="([^"]*/end)"/#)?.1, "\(list.text)")
             let ended = try await other.send(other.open(String(end)).form())
             #expect(ended.text.contains("Your recurring gift has ended"), "\(ended.text)")
-            #expect(try await other.open("/guest/open?token=\(link.dropLast())").status == 410)
+            expect(try await other.open("/guest/open?token=\(link.dropLast())").status == 410)
         }
     }
 
@@ -95,10 +96,10 @@ import Testing
             let held = try await browser.send(form, Self.typed(["places1": "3"]))
             #expect(!held.html.contains(#"value="wallet""#))
             _ = try await browser.send(held.form())
-            #expect(try await scene.payByCard(browser).address == held.address + "?returned")
+            expect(try await scene.payByCard(browser).address == held.address + "?returned")
             #expect(scene.world.charges(at: scene.now).map(\.amount) == [3_600])
             let token = try await scene.token(of: scene.signInLink())
-            #expect(try await scene.send(.get, "/v1/users/me/tickets", token).json["items"].array?.count == 3)
+            expect(try await scene.send(.get, "/v1/users/me/tickets", token).json["items"].array?.count == 3)
         }
     }
 
@@ -108,7 +109,7 @@ import Testing
             let form = try await browser.open("/events/\(scene.event)").form()
             let waiting = try await browser.send(form, Self.typed(["places2": "2"]))
             #expect(waiting.text.contains("open the link that we have sent"), "\(waiting.text)")
-            #expect(try await browser.send(waiting.form()).status == 403)
+            expect(try await browser.send(waiting.form()).status == 403)
 
             let link = try #require(try await scene.links("/guest/open").first)
             let done = try await browser.send(browser.open("/guest/open?token=\(link)").form())
@@ -127,11 +128,11 @@ import Testing
             let filtered = try await Browser(scene.client.client).open(path).form()
             let gifts = try await browser.send(browser.open(path).form())
             #expect(gifts.address == "/me/gifts" && gifts.text.contains("A well"), "\(gifts.text)")
-            #expect(try await Browser(scene.client.client).send(filtered).status == 410)
-            #expect(try await browser.open("/me/tickets").text.contains("Seat"))
-            #expect(try await browser.open("/me/wallet").address == "/guest")
+            expect(try await Browser(scene.client.client).send(filtered).status == 410)
+            expect(try await browser.open("/me/tickets").text.contains("Seat"))
+            expect(try await browser.open("/me/wallet").address == "/guest")
             _ = try await browser.send(gifts.form("/guest/sign-out"))
-            #expect(try await browser.open("/me/gifts").address.hasPrefix("/sign-in"))
+            expect(try await browser.open("/me/gifts").address.hasPrefix("/sign-in"))
         }
     }
 
@@ -150,9 +151,9 @@ import Testing
             let button = #/href="([^"#]*)#give">Give</#
             let link = try #require(try await browser.open(path).html.firstMatch(of: button)?.1)
             _ = try await browser.send(browser.open(String(link)).form(), Self.typed(["amount": "40"]))
-            #expect(try await scene.payByCard(browser).text.contains("Your $40 has arrived"))
+            expect(try await scene.payByCard(browser).text.contains("Your $40 has arrived"))
 
-            #expect(try await scene.send(.post, "/v1\(path)/close", token).status == 200)
+            expect(try await scene.send(.post, "/v1\(path)/close", token).status == 200)
             let closed = try await browser.open(path)
             #expect(closed.text.contains("$40 raised of $500") && !closed.html.contains(button), "\(closed.text)")
         }
@@ -164,7 +165,7 @@ import Testing
             for _ in 0..<1_200 { _ = try await scene.visit() }
             let browser = Browser(scene.client.client)
             _ = try await browser.send(browser.open("/causes/\(scene.event)").form(), Self.typed(["amount": "40"]))
-            #expect(try await scene.payByCard(browser).text.contains("Your $40 has arrived"))
+            expect(try await scene.payByCard(browser).text.contains("Your $40 has arrived"))
         }
     }
 
@@ -179,7 +180,7 @@ import Testing
             #expect(limited.status == 429 && limited.headers[.retryAfter] == "60")
             #expect(limited.text.contains("from your network. Please wait 60 seconds"), "\(limited.text)")
             scene.server.advance(seconds: 60)
-            #expect(try await browser.send(limited.form()).text.contains("$17 for A well"))
+            expect(try await browser.send(limited.form()).text.contains("$17 for A well"))
             #expect(scene.world.sessions(at: scene.now).count == 1)
         }
     }

@@ -1,5 +1,6 @@
 import Domain
 import NIOCore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -68,18 +69,18 @@ import Testing
             for message in [nil, "Hello", "é", "", "a/b"] {
                 given.message = message
                 given.isAnonymous.toggle()
-                #expect(try given.isPlain())
+                expect(try given.isPlain())
             }
         }
         for message in ["\"", "\\", "a\nb", "\u{2028}", "\u{7F}"] {
             given.message = message
-            #expect(try !given.isPlain())
+            expect(try !given.isPlain())
         }
         given.message = nil
         given.refunded = 5
-        #expect(try !given.isPlain())
+        expect(try !given.isPlain())
         given.refunded = nil
         given.status = 1
-        #expect(try !given.isPlain())
+        expect(try !given.isPlain())
     }
 }

@@ -1,5 +1,6 @@
 import HTTPTypes
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -43,7 +44,7 @@ import Testing
                 let answer = try await change(client, sent.uri, sent.body, sent.word)
                 #expect(answer.status == status && answer.code == code, "\(sent.uri): \(answer.text)")
                 #expect(server.model.contents == before, "\(sent.uri)")
-                #expect(try await client.send(.post, sent.uri, key: "a", body: sent.body).status == 201, "\(sent.uri)")
+                expect(try await client.send(.post, sent.uri, key: "a", body: sent.body).status == 201, "\(sent.uri)")
             }
         }
     }
@@ -100,7 +101,7 @@ import Testing
                 #expect(answer.status == 422 && answer.code == "invalid", "\(uri)")
                 #expect(answer.json["errors"].array?.first?["parameter"].string == "at", "\(uri)")
             }
-            #expect(try await client.send(.post, "/v1/verify?at=\(moment)", as: .admin).status == 422)
+            expect(try await client.send(.post, "/v1/verify?at=\(moment)", as: .admin).status == 422)
         }
     }
 
@@ -109,7 +110,7 @@ import Testing
         try await MoneyServer().test { client async throws in
             let event = try await client.event()
             for uri in Self.seenAtMoments(event) {
-                #expect(try await client.send(.get, "\(uri)?at=\(moment)").status == 422, "\(uri)")
+                expect(try await client.send(.get, "\(uri)?at=\(moment)").status == 422, "\(uri)")
             }
         }
     }

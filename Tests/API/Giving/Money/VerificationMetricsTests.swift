@@ -1,6 +1,7 @@
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -14,10 +15,10 @@ import Testing
                 let text = try await client.send(.get, "/metrics", as: nil).text
                 return try Exposition(text).value("gala_verification_" + name, [:])
             }
-            #expect(try await measure("timestamp_seconds") == 0)
+            expect(try await measure("timestamp_seconds") == 0)
             _ = try await client.topUp(10, key: "a")
             _ = try await client.send(.post, "/v1/verify", as: .admin)
-            #expect(try await measure("breaches") == 0)
+            expect(try await measure("breaches") == 0)
             let first = try #require(try await measure("timestamp_seconds"))
             #expect(first > 0)
 
@@ -27,8 +28,8 @@ import Testing
             }
             let broken = try await client.send(.post, "/v1/verify", as: .admin).json
             #expect(broken["holds"] == .bool(false))
-            #expect(try #require(try await measure("breaches")) > 0)
-            #expect(try #require(try await measure("timestamp_seconds")) >= first)
+            expect(try #require(try await measure("breaches")) > 0)
+            expect(try #require(try await measure("timestamp_seconds")) >= first)
         }
     }
 }

@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import KVStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -28,8 +29,8 @@ import Testing
             }
             #expect(scene.world.pay(session: other.id))
             try await payments.heard(ofSession: other.id, payment: payment.id)
-            #expect(try await scene.follow(made)["status"].string == "processing")
-            #expect(await payments.incidents.open().map(\.name) == ["amount-mismatch"])
+            expect(try await scene.follow(made)["status"].string == "processing")
+            expect(await payments.incidents.open().map(\.name) == ["amount-mismatch"])
         }
     }
 }

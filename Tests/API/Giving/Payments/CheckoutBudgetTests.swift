@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -22,13 +23,13 @@ import Testing
             let waiting = try await browser.send(browser.open("/causes/\(scene.event)").form(), typed)
             #expect(waiting.status == 200 && waiting.text.contains("You are in the queue to pay"), "\(waiting.text)")
             #expect(waiting.text.contains("Your turn is in about 9 seconds") && Self.refresh(of: waiting) == "9")
-            #expect(try await browser.open(waiting.address).text.contains("You are in the queue to pay"))
+            expect(try await browser.open(waiting.address).text.contains("You are in the queue to pay"))
             scene.server.backend.advance(by: .seconds(9))
             for _ in 0..<2 { #expect(Self.refresh(of: try await browser.open(waiting.address)).hasPrefix("0; url=")) }
             let session = try #require(scene.sessions.last)
             scene.world.pay(session: session.id, at: scene.now)
-            #expect(try await scene.callBack(session) == 200)
-            #expect(try await browser.open(waiting.address).text.contains("Your $3 has arrived"))
+            expect(try await scene.callBack(session) == 200)
+            expect(try await browser.open(waiting.address).text.contains("Your $3 has arrived"))
             #expect(scene.world.calls.dropFirst(before) == [.checkout, .settlement])
         }
     }
@@ -46,7 +47,7 @@ import Testing
             try await scene.pass(18, steps: 9)
             // Reading the reservation would ask the gateway too.
             #expect(scene.world.calls.count == before + 1)
-            #expect(try await scene.get(path)["tickets"].array?.count == 1)
+            expect(try await scene.get(path)["tickets"].array?.count == 1)
         }
     }
 }

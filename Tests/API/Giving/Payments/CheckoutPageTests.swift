@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import HTTPTypes
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -51,7 +52,7 @@ import Testing
             #expect(Self.forwarded(try await browser.send(form, Self.forty)) == Self.forwarded(page))
             let open = try await Self.visit(page, .declined, scene, browser)
             #expect(open.text.contains("We have not received your payment"), "\(open.text)")
-            #expect(try await Self.visit(page, .ok, scene, browser).text.contains("Your $40 has arrived"))
+            expect(try await Self.visit(page, .ok, scene, browser).text.contains("Your $40 has arrived"))
             #expect(scene.charges == [4_000] && scene.sessions.count == 1)
         }
     }
@@ -97,7 +98,7 @@ import Testing
     @Test func aWalletIsFilled() async throws {
         try await Self.browse { scene, browser in
             let page = try await browser.send(browser.open("/me/wallet").form(), ["amount": "25"])
-            #expect(try await Self.visit(page, .ok, scene, browser).text.contains("$25 is in your wallet"))
+            expect(try await Self.visit(page, .ok, scene, browser).text.contains("$25 is in your wallet"))
         }
     }
 
@@ -105,19 +106,19 @@ import Testing
         try await Self.browse { scene, browser in
             let wish = ["amount": "40", "source": "card", "interval": "monthly"]
             let page = try await browser.send(browser.open("/causes/\(scene.event)").form(), wish)
-            #expect(try await Self.visit(page, .ok, scene, browser).text.contains("You give every month"))
+            expect(try await Self.visit(page, .ok, scene, browser).text.contains("You give every month"))
             let list = try await browser.open("/me/recurring")
             let path = String(try #require(list.html.firstMatch(of: #/href="([^"]*/change)"/#)?.1))
             var form = try await browser.open(path).form()
-            #expect(try await browser.send(form, ["to-\(scene.event)": "much"]).status == 422)
+            expect(try await browser.send(form, ["to-\(scene.event)": "much"]).status == 422)
             for _ in 0..<2 {
                 let saved = try await browser.send(form, ["to-\(scene.event)": "12.50"])
                 #expect(saved.text.contains("The amount is saved") && saved.text.contains("$12.50"), "\(saved.text)")
             }
             form.fields["step"] = "card"
             let change = try await browser.send(form)
-            #expect(try await Self.visit(change, nil, scene, browser).text.contains("We have not received a new card"))
-            #expect(try await Self.visit(change, .ok, scene, browser).text.contains("Your new card is saved"))
+            expect(try await Self.visit(change, nil, scene, browser).text.contains("We have not received a new card"))
+            expect(try await Self.visit(change, .ok, scene, browser).text.contains("Your new card is saved"))
             #expect(scene.charges == [4_000])
         }
     }

@@ -1,6 +1,7 @@
 import Domain
 import HTTPTypes
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import APIPlatform
@@ -13,11 +14,11 @@ import Testing
             scene.server.platform.registry[ClusterSettings.self].set(.feesBorneBy, to: bearer)
             let held = try await scene.hold(price: 25_500)
             let gift = #"{"amount": 5000, "samePayment": true}"#
-            #expect(try await scene.client.send(.put, held + "/gift", as: scene.payer, body: gift).status == 204)
+            expect(try await scene.client.send(.put, held + "/gift", as: scene.payer, body: gift).status == 204)
             let paid = try await scene.post(held + "/payment", #"{"source": \#(CheckoutScene.card("tok_ok"))}"#)
             #expect(paid.json["giftDonationId"].string != nil, "\(paid.text)")
             try await scene.pass(120, steps: 2)
-            #expect(try await scene.raised() == 5_000 && scene.charges == [30_500])
+            expect(try await scene.raised() == 5_000 && scene.charges == [30_500])
 
             let balance = try await scene.client.send(.get, "/v1/events/\(scene.event)/balance", as: scene.organizer)
                 .json

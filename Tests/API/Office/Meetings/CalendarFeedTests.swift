@@ -1,5 +1,6 @@
 import APIKit
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -14,10 +15,10 @@ import Testing
     @Test func aFeedHasOwnMeetingsUntilItsURLIsReplaced() async throws {
         try await InvitationSite.test { world in
             let client = world.client
-            #expect(try await client.send(.get, Self.path, as: world.ada).status == 404)
+            expect(try await client.send(.get, Self.path, as: world.ada).status == 404)
             let headers: HTTPFields = [.authorization: world.ada.authorization, .idempotencyKey: "first"]
             let url = try await client.send(.post, Self.path, headers).json["url"].string
-            #expect(try await client.send(.post, Self.path, headers).json["url"].string == url)
+            expect(try await client.send(.post, Self.path, headers).json["url"].string == url)
 
             let feed = try await client.send(.get, Self.path(of: url), [.authorization: ""])
             let lines = CalendarLines(feed.text)
@@ -28,10 +29,10 @@ import Testing
             #expect(CalendarLines(try await client.send(.get, Self.path(of: url)).text).count("UID") == 0)
 
             let renewed = try await client.send(.post, Self.path, as: world.ada).json["url"].string
-            #expect(try await client.send(.get, Self.path(of: url)).status == 404)
-            #expect(try await client.send(.get, Self.path(of: renewed)).status == 200)
+            expect(try await client.send(.get, Self.path(of: url)).status == 404)
+            expect(try await client.send(.get, Self.path(of: renewed)).status == 200)
             _ = try await client.send(.delete, Self.path, as: world.ada)
-            #expect(try await client.send(.get, Self.path(of: renewed)).status == 404)
+            expect(try await client.send(.get, Self.path(of: renewed)).status == 404)
         }
     }
 
@@ -53,9 +54,9 @@ import Testing
             let page = try await browser.send(form)
             let path = String(try #require(page.html.firstMatch(of: #/webcal://[^/]*([^"]*)/#)).1)
             _ = try await browser.send(form)
-            #expect(try await browser.open(path).html.hasPrefix("BEGIN:VCALENDAR"))
-            #expect(try await browser.send(page.form(), ["step": "remove"]).text.contains("no longer works"))
-            #expect(try await browser.open(path).status == 404)
+            expect(try await browser.open(path).html.hasPrefix("BEGIN:VCALENDAR"))
+            expect(try await browser.send(page.form(), ["step": "remove"]).text.contains("no longer works"))
+            expect(try await browser.open(path).status == 404)
         }
     }
 }

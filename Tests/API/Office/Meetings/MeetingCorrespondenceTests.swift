@@ -1,6 +1,7 @@
 import Domain
 import HTTPTypes
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import APIKit
@@ -23,17 +24,17 @@ import Testing
                 let headers: HTTPFields = [
                     .authorization: "", .contentType: "message/rfc822", .galaSignature: signature,
                 ]
-                #expect(
+                expect(
                     try await world.client.send(.post, "/v1/inbound", headers, body: body).text
                         == #"{"result":"ignored"}"#
                 )
             }
-            #expect(try await world.items("messages").map { $0["from"].string } == ["gus@home.example"])
+            expect(try await world.items("messages").map { $0["from"].string } == ["gus@home.example"])
             let relayed = try await world.newest("message", to: "olga@example.org").text
             #expect(relayed.contains("> Is there parking?") && relayed.contains("Reply-To: <gus@home.example>"))
             let page = try await world.browser().open(world.page + "/messages").text
             #expect(page.contains("Is there parking?") && !(page + relayed).contains(token))
-            #expect(try await world.client.send(.get, world.path + "/messages", as: world.ada).status == 404)
+            expect(try await world.client.send(.get, world.path + "/messages", as: world.ada).status == 404)
         }
     }
 
@@ -48,7 +49,7 @@ import Testing
                 body: CharityWorld.profile
             )
             try await world.another(#", "organizationId": "\#(id)""#).invite(#"{"email": "jo@example.org"}"#)
-            #expect(
+            expect(
                 try await world.newest("invited", to: "jo@example.org").text.contains("Reply-To: <help@river.example>")
             )
         }
@@ -59,8 +60,8 @@ import Testing
             try await world.reply("DECLINED", to: world.newest("invited"), more: #"COMMENT;LANGUAGE=en:Sorry\, away\n"#)
             let ada = try await world.browser(of: world.ada)
             _ = try await ada.send(ada.open(world.page).form(), ["answer": "maybe", "note": "If I can"])
-            #expect(try await world.items("messages").map { $0["text"].string } == ["If I can", "Sorry, away"])
-            #expect(try await world.notices("message", of: world.olga).count == 2)
+            expect(try await world.items("messages").map { $0["text"].string } == ["If I can", "Sorry, away"])
+            expect(try await world.notices("message", of: world.olga).count == 2)
         }
     }
 
@@ -75,10 +76,10 @@ import Testing
             ]
             for (member, words) in changes {
                 for _ in 1...2 { try await world.change("{\(member)}") }
-                #expect(try await world.newest("changed").text.contains(words + " updated"))
+                expect(try await world.newest("changed").text.contains(words + " updated"))
             }
-            #expect(try await world.newest("changed").calendar.line("DESCRIPTION") == "DESCRIPTION:Budget")
-            #expect(try await world.notices("changed", of: world.ada).count == changes.count)
+            expect(try await world.newest("changed").calendar.line("DESCRIPTION") == "DESCRIPTION:Budget")
+            expect(try await world.notices("changed", of: world.ada).count == changes.count)
         }
     }
 
@@ -91,12 +92,12 @@ import Testing
             _ = try await world.client.send(.put, world.path + "/feedback", as: world.ada, body: #"{"rating": 5}"#)
             for _ in 1...2 { try await world.site.advance(seconds: 86_400) }
             for (name, count) in [("jo", 1), ("kim", 0), ("ada", 0)] {
-                #expect(try await world.site.mails(to: name + "@example.org", "meeting-feedback").count == count)
+                expect(try await world.site.mails(to: name + "@example.org", "meeting-feedback").count == count)
             }
             let link = try #require(
                 try await world.newest("feedback", to: "jo@example.org").text.firstMatch(of: #//rsvps/\S+/#)
             )
-            #expect(try await Browser(world.client.client).open(String(link.0)).text.contains("How was it?"))
+            expect(try await Browser(world.client.client).open(String(link.0)).text.contains("How was it?"))
         }
     }
 
@@ -104,15 +105,15 @@ import Testing
         try await InvitationSite.test(#", "recurrence": "FREQ=WEEKLY""#) { world in
             let olga = try await world.browser()
             let editor = try await olga.open(world.page + "/dates/2090-01-09T10:00/edit").form()
-            #expect(try await olga.send(editor, ["step": "cancel", "reason": "Snow"]).text.contains("Cancelled Snow"))
-            #expect(try await world.newest("cancelled").text.contains("> Snow"))
+            expect(try await olga.send(editor, ["step": "cancel", "reason": "Snow"]).text.contains("Cancelled Snow"))
+            expect(try await world.newest("cancelled").text.contains("> Snow"))
             let keyed: HTTPFields = [.authorization: world.olga.authorization, .idempotencyKey: "k"]
             func cancel(_ reason: String) async throws -> APIResponse {
                 try await world.client.send(.post, world.path + "/cancel", keyed, body: #"{"reason": "\#(reason)"}"#)
             }
-            #expect(try await cancel("No hall").json["cancelReason"].string == "No hall")
-            #expect(try await cancel("Another").code == "idempotency-key-reused")
-            #expect(try await world.newest("cancelled").text.contains("> No hall"))
+            expect(try await cancel("No hall").json["cancelReason"].string == "No hall")
+            expect(try await cancel("Another").code == "idempotency-key-reused")
+            expect(try await world.newest("cancelled").text.contains("> No hall"))
         }
     }
 
@@ -122,11 +123,11 @@ import Testing
                 try await world.browser(), try await world.items("attendees").compactMap { $0["id"].string }
             )
             let form = try await olga.open(world.page + "/attendees/\(ids[2])/answer").form()
-            #expect(try await olga.send(form, ["answer": "accepted"]).text.contains("Entered by an organizer"))
-            #expect(try await world.newest("changed").text.contains("entered your answer"))
+            expect(try await olga.send(form, ["answer": "accepted"]).text.contains("Entered by an organizer"))
+            expect(try await world.newest("changed").text.contains("entered your answer"))
             let (path, accept) = (world.path + "/attendees/\(ids[0])/rsvp", #"{"answer": "accepted"}"#)
-            #expect(try await world.client.send(.put, path, as: world.olga, body: accept).code == "full")
-            #expect(try await world.client.send(.put, path, as: world.ada, body: accept).status == 403)
+            expect(try await world.client.send(.put, path, as: world.olga, body: accept).code == "full")
+            expect(try await world.client.send(.put, path, as: world.ada, body: accept).status == 403)
         }
     }
 
@@ -135,12 +136,12 @@ import Testing
             let (olga, invitation) = (try await world.browser(), try await world.newest("invited"))
             let form = try await olga.open(world.page + "/dates/2090-01-16T10:00/following").form()
             for _ in 1...2 {
-                #expect(try await olga.send(form, ["start": "2090-01-16T10:30"]).text.contains("Earlier dates"))
+                expect(try await olga.send(form, ["start": "2090-01-16T10:30"]).text.contains("Earlier dates"))
             }
-            #expect(try await world.newest("changed").calendar.all.contains("RRULE:FREQ=MONTHLY;BYDAY=1MO,3MO;COUNT=1"))
-            #expect(try await world.newest("invited").calendar.all.contains("RRULE:FREQ=MONTHLY;BYDAY=1MO,3MO;COUNT=5"))
+            expect(try await world.newest("changed").calendar.all.contains("RRULE:FREQ=MONTHLY;BYDAY=1MO,3MO;COUNT=1"))
+            expect(try await world.newest("invited").calendar.all.contains("RRULE:FREQ=MONTHLY;BYDAY=1MO,3MO;COUNT=5"))
             let earlier = try await Browser(world.client.client).open("/rsvps/" + invitation.token(after: "/rsvps/"))
-            #expect(try await earlier.html.contains(world.link().dropFirst("/v1".count)))
+            expect(try await earlier.html.contains(world.link().dropFirst("/v1".count)))
 
             var id = try await world.client.send(.get, world.path, as: world.olga).json["nextId"].string ?? ""
             var tag = try await world.client.send(.get, "/v1/meetings/" + id, as: world.olga).headers[.eTag]

@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import API
@@ -21,7 +22,7 @@ import Testing
             let form = try await ada.open("/meetings/new").form()
             let attendees = try await ada.send(form, Self.weekly)
             #expect(attendees.text.contains("The meeting is created"), "\(attendees.text)")
-            #expect(try await ada.send(form, Self.weekly).address == attendees.address)
+            expect(try await ada.send(form, Self.weekly).address == attendees.address)
             let base = String(attendees.address.prefix { $0 != "?" }.dropLast("/attendees".count))
 
             let unknown = try await ada.send(attendees.form(), ["people": "Gus Grey <gus@example.org>, nobody"])
@@ -38,25 +39,25 @@ import Testing
             )
             #expect(invitation.html.contains("href=\"https://meet.example.org/board\""))
             #expect(!invitation.html.contains("href=\"\(base)"))
-            #expect(try await gus.send(invitation.form(), ["answer": "accepted"]).text.contains("Gus Grey : Coming"))
+            expect(try await gus.send(invitation.form(), ["answer": "accepted"]).text.contains("Gus Grey : Coming"))
             let date = try await gus.open(link + "/dates/2025-06-24T10:00")
-            #expect(try await gus.send(date.form(), ["answer": "rejected"]).text.contains("Not coming"))
-            #expect(try await ada.open(base + "/attendees").text.contains("24 June: not coming"))
+            expect(try await gus.send(date.form(), ["answer": "rejected"]).text.contains("Not coming"))
+            expect(try await ada.open(base + "/attendees").text.contains("24 June: not coming"))
 
             let editor = try await ada.open(base + "/dates/2025-06-17T10:00/edit").form()
             for _ in 0..<2 {
                 let moved = try await ada.send(editor, ["start": "2025-06-18 14:00"])
                 #expect(moved.text.contains("Moved from Tuesday 17 June, 10 am"), "\(moved.text)")
             }
-            #expect(try await ada.send(editor, ["start": "2025-06-19T14:00"]).status == 412)
+            expect(try await ada.send(editor, ["start": "2025-06-19T14:00"]).status == 412)
             let last = try await ada.open(base + "/dates/2025-07-01T10:00/edit").form()
-            #expect(try await ada.send(last, ["step": "cancel"]).text.contains("This date is cancelled"))
+            expect(try await ada.send(last, ["step": "cancel"]).text.contains("This date is cancelled"))
             let dates = try await gus.open(link + "/dates").text
             #expect(dates.contains("Wednesday 18 June, 2 pm to 3 pm") && dates.contains("11 am Cancelled"), "\(dates)")
 
             let rating = try await gus.open(link + "/rate")
-            #expect(try await gus.send(rating.form()).status == 422)
-            #expect(try await gus.send(rating.form(), ["rating": "4", "comment": "Brisk"]).text.contains("Thank you"))
+            expect(try await gus.send(rating.form()).status == 422)
+            expect(try await gus.send(rating.form(), ["rating": "4", "comment": "Brisk"]).text.contains("Thank you"))
             let feedback = try await ada.open(base + "/feedback").text
             #expect(
                 feedback.contains("Average 4 of 5 Ratings 1 Brisk 10 June 2025") && !feedback.contains("Gus"),
@@ -66,17 +67,17 @@ import Testing
             // The series has begun, so this is refused unless the picker reproduces the rule.
             let renamed = try await ada.send(ada.open(base + "/edit").form(), ["name": "Council"])
             #expect(renamed.text.contains("Saved") && renamed.text.contains("1. Budget"), "\(renamed.text)")
-            #expect(
+            expect(
                 try await ada.send(ada.open(base + "/notes").form(), ["minutes": "A new roof"]).text.contains(
                     "A new roof"
                 )
             )
-            #expect(try await ada.open("/meetings?q=roof").text.contains("Council"))
+            expect(try await ada.open("/meetings?q=roof").text.contains("Council"))
             _ = try await ada.send(ada.open(base + "/cancel").form())
-            #expect(try await gus.send(invitation.form(), ["answer": "maybe"]).status == 409)
+            expect(try await gus.send(invitation.form(), ["answer": "maybe"]).status == 409)
             _ = try await ada.send(ada.open(base + "/archive").form())
-            #expect(try await ada.open("/meetings").text.contains("No meetings here"))
-            #expect(try await ada.open("/meetings?show=archive").text.contains("Cancelled, archived"))
+            expect(try await ada.open("/meetings").text.contains("No meetings here"))
+            expect(try await ada.open("/meetings?show=archive").text.contains("Cancelled, archived"))
         }
     }
 

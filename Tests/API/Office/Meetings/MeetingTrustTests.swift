@@ -2,6 +2,7 @@ import Domain
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import APIPlatform
@@ -22,13 +23,13 @@ import Testing
             let invited = try await world.items("attendees")[0]
             #expect(invited["name"].string == "ada")
             try await world.answer("rejected", as: world.ada)
-            #expect(try await world.notices("answered", of: world.olga) == ["ada has declined: Board"])
+            expect(try await world.notices("answered", of: world.olga) == ["ada has declined: Board"])
             let path = world.path + "/attendees/\(invited["id"].string ?? "")/rsvp"
-            #expect(
+            expect(
                 try await world.client.send(.put, path, as: world.olga, body: Self.accept).json["name"].string == "ada"
             )
             try await world.answer("accepted", as: world.ada)
-            #expect(try await world.items("attendees")[0]["name"].string == "Buy now")
+            expect(try await world.items("attendees")[0]["name"].string == "Buy now")
         }
     }
 
@@ -39,16 +40,16 @@ import Testing
             try await first.confirmAddress(of: first.ada)
             let world = try await first.another(#", "capacity": 1"#)
             try await world.invite(#"{"email": "Ada@example.org"}"#)
-            #expect(try await world.client.send(.get, world.path, as: world.ada).status == 200)
-            #expect(try await world.client.send(.get, "/v1/meetings", as: world.ada).json["items"].array?.count == 2)
-            #expect(try await world.items("attendees")[0]["userId"].string == nil)
+            expect(try await world.client.send(.get, world.path, as: world.ada).status == 200)
+            expect(try await world.client.send(.get, "/v1/meetings", as: world.ada).json["items"].array?.count == 2)
+            expect(try await world.items("attendees")[0]["userId"].string == nil)
             let link = try await world.link(of: "Ada@example.org")
             if acceptsFirst { _ = try await world.client.send(.put, link, body: Self.accept) }
             try await world.invite(#"{"username": "ada"}"#)
-            #expect(try await world.answer("accepted", as: world.ada).status == 200)
-            #expect(try await world.client.send(.put, link, body: Self.accept).status == 200)
+            expect(try await world.answer("accepted", as: world.ada).status == 200)
+            expect(try await world.client.send(.put, link, body: Self.accept).status == 200)
             try await world.invite(#"{"username": "ada"}, {"email": "ada@example.org"}"#)
-            #expect(try await world.items("attendees").map { $0["answer"].string } == ["accepted"])
+            expect(try await world.items("attendees").map { $0["answer"].string } == ["accepted"])
         }
     }
 
@@ -58,12 +59,12 @@ import Testing
             try await world.reply("ACCEPTED", to: world.newest("invited"), more: "COMMENT:With my dog")
             try await Self.indexAddresses(world)
             let gus = try await world.client.signedUp("gus", email: Self.guest)
-            #expect(try await world.client.send(.get, world.path, as: gus).status == 404)
+            expect(try await world.client.send(.get, world.path, as: gus).status == 404)
             try await world.confirmAddress(of: gus)
-            if isClaimed { #expect(try await world.answer("accepted", as: gus).json["userId"].string == gus.id) }
-            #expect(try await world.client.send(.get, "/v1/users/me/export", as: gus).text.contains("With my dog"))
+            if isClaimed { expect(try await world.answer("accepted", as: gus).json["userId"].string == gus.id) }
+            expect(try await world.client.send(.get, "/v1/users/me/export", as: gus).text.contains("With my dog"))
             _ = try await world.client.send(.delete, "/v1/users/me", as: gus, body: #"{"password": "password of gus"}"#)
-            #expect(try await world.notices("answered", of: world.olga) == ["[deleted] has accepted: Board"])
+            expect(try await world.notices("answered", of: world.olga) == ["[deleted] has accepted: Board"])
             for text in [Self.guest, "With my dog"] {
                 let rows = world.site.server.backend.contents.filter { row in
                     guard case .bytes(let bytes) = row.entry.content else { return false }
@@ -85,15 +86,15 @@ import Testing
             let link = try await world.link(of: "jo@example.org")
             let url = try await world.client.send(.post, "/v1/users/me/calendar", as: world.ada).json["url"].string
             let subject = step == "block" ? "/v1/users/" + world.olga.id : world.path
-            #expect(try await world.client.send(.post, subject + "/" + step).status == 204)
+            expect(try await world.client.send(.post, subject + "/" + step).status == 204)
             for path in [link, link + "/calendar.ics", world.path] {
-                #expect(try await world.client.send(.get, path, as: world.ada).status == 404)
+                expect(try await world.client.send(.get, path, as: world.ada).status == 404)
             }
             let feed = try await world.client.send(.get, CalendarFeedTests.path(of: url))
             #expect(feed.status == 200 && !feed.text.contains("Outing"))
             try await world.site.advance(seconds: 4 * 86_400)
             let admin: HTTPFields = [.authorization: "Bearer " + (try await world.site.server.adminToken())]
-            #expect(
+            expect(
                 try await world.client.send(.post, world.path + "/cancel", admin).json["status"].string == "cancelled"
             )
             let mails = try await world.site.mails(to: "jo@example.org")
@@ -106,10 +107,10 @@ import Testing
         try await InvitationSite.test { world in
             let address = InvitationSite.adasAddress
             let (link, mail) = (try await world.link(of: address), try await world.newest("invited", to: address))
-            #expect(try await world.client.send(.post, "/v1/users/\(world.ada.id)/block").status == 204)
-            #expect(try await world.client.send(.put, link, body: Self.accept).status == 404)
+            expect(try await world.client.send(.post, "/v1/users/\(world.ada.id)/block").status == 204)
+            expect(try await world.client.send(.put, link, body: Self.accept).status == 404)
             try await world.reply("ACCEPTED", to: mail)
-            #expect(try await world.items("attendees")[0]["answer"].string == "invited")
+            expect(try await world.items("attendees")[0]["answer"].string == "invited")
         }
     }
 
@@ -118,17 +119,17 @@ import Testing
             let user = "/v1/users/" + world.ada.id
             let tag = try #require(try await world.client.send(.get, user).headers[.eTag])
             let roles = #"{"roles": ["donor", "admin"]}"#
-            #expect(try await world.client.send(.put, user + "/roles", [.ifMatch: tag], body: roles).status == 200)
+            expect(try await world.client.send(.put, user + "/roles", [.ifMatch: tag], body: roles).status == 200)
             try await world.site.advance(seconds: 2)
             let (admin, link) = (try await world.browser(of: world.ada), try await world.link())
             for (step, status, words) in [
                 ("hide", 404, "Hidden by an admin"), ("show", 200, "Hide it"), ("cancel", 200, "Cancelled"),
             ] {
                 let form = try await admin.open("/console/meetings?q=" + link).form("/console" + world.page)
-                #expect(try await admin.send(form, ["step": step]).text.contains(words))
-                #expect(try await world.client.send(.get, link).status == status)
+                expect(try await admin.send(form, ["step": step]).text.contains(words))
+                expect(try await world.client.send(.get, link).status == status)
             }
-            #expect(try await admin.open("/console/meetings?q=nothing").text.contains("No meeting matches"))
+            expect(try await admin.open("/console/meetings?q=nothing").text.contains("No meeting matches"))
         }
     }
 
@@ -141,11 +142,11 @@ import Testing
             _ = try await world.client.send(.put, member, as: world.ada, body: #"{"role": "manager"}"#)
             try await world.another(#", "organizationId": "\#(id)""#).invite(#"{"email": "jo@example.org"}"#)
             let invitation = try await world.newest("invited", to: "jo@example.org")
-            #expect(try await world.client.send(.delete, member, as: world.ada).status == 204)
+            expect(try await world.client.send(.delete, member, as: world.ada).status == 204)
             try await world.reply("ACCEPTED", to: invitation, more: "COMMENT:Gladly")
-            for kind in ["answered", "message"] { #expect(try await world.notices(kind, of: world.olga) == []) }
-            #expect(try await world.notices("message", of: world.ada) == ["Message: Outing"])
-            #expect(try await !world.client.send(.get, "/v1/users/me/export", as: world.olga).text.contains("Outing"))
+            for kind in ["answered", "message"] { expect(try await world.notices(kind, of: world.olga) == []) }
+            expect(try await world.notices("message", of: world.ada) == ["Message: Outing"])
+            expect(try await !world.client.send(.get, "/v1/users/me/export", as: world.olga).text.contains("Outing"))
         }
     }
 
@@ -163,10 +164,10 @@ import Testing
             }
             let id = try #require(try await upload().json["id"].string)
             try await world.change(#"{"attachmentIds": ["\#(id)"]}"#)
-            #expect(try await upload().code == "storage-quota-exceeded")
+            expect(try await upload().code == "storage-quota-exceeded")
             try await world.change(#"{"attachmentIds": []}"#)
             try await world.site.advance(seconds: 1)
-            #expect(try await upload().status == 201)
+            expect(try await upload().status == 201)
         }
     }
 }

@@ -2,6 +2,7 @@ import Domain
 import HTTPTypes
 import HummingbirdTesting
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -38,8 +39,8 @@ import Testing
             )
             #expect(analytics["attendance"]["used"].int == 1 && analytics["ages"].array?.isEmpty == true)
 
-            #expect(try await client.send(.get, "/v1/organizations/\(olga.id)/dashboard", as: site.dora).status == 404)
-            #expect(try await client.send(.get, "/v1/events/77/analytics", as: olga).status == 404)
+            expect(try await client.send(.get, "/v1/organizations/\(olga.id)/dashboard", as: site.dora).status == 404)
+            expect(try await client.send(.get, "/v1/events/77/analytics", as: olga).status == 404)
         }
     }
 
@@ -52,12 +53,12 @@ import Testing
             }
             for number in 0..<4 {
                 let user = try await site.client.user("guest\(number)")
-                for _ in 0..<2 { #expect(try await site.reserve(as: user).status == 201) }
+                for _ in 0..<2 { expect(try await site.reserve(as: user).status == 201) }
             }
-            #expect(try await site.give(more: #", "anonymous": true"#).status == 201)
-            #expect(try await ages() == [])
+            expect(try await site.give(more: #", "anonymous": true"#).status == 201)
+            expect(try await ages() == [])
             _ = try await site.give()
-            #expect(try await ages() == ["unknown: 5"])
+            expect(try await ages() == ["unknown: 5"])
             let page = try await site.browser(site.olga).open("/organize/\(site.event)/analytics")
             #expect(page.text.contains("Not given 5"), "\(page.text)")
         }
@@ -88,7 +89,7 @@ import Testing
                 #expect(one.text.contains("$5 in 90 days") && one.text.contains("All days 1 $5 1 $0"), "\(one.text)")
                 #expect(one.html.contains(#"role="img" aria-label="Tickets per day: 1 from "#))
                 #expect(one.text.contains("Today") == (later == 0))
-                #expect(try await reader.open("/organize/\(site.event)").text.contains("$5 in 14 days"))
+                expect(try await reader.open("/organize/\(site.event)").text.contains("$5 in 14 days"))
             }
             let stranger = try await site.browser(site.dora)
             for path in [dashboard, dashboard + "/live", analytics, analytics + "/live"] {

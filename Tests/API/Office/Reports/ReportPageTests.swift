@@ -2,6 +2,7 @@ import Domain
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -33,27 +34,27 @@ import Testing
             let typed = ["period": "thisMonth", "timeZone": "europe/berlin"]
             let waiting = try await browser.send(form, typed)
             #expect(waiting.text.contains("Waiting") && waiting.text.contains("2025-06-01 to 2025-06-30"))
-            #expect(try await browser.send(form, typed).address == waiting.address)
-            #expect(try await browser.open(waiting.address + "/file").address == waiting.address)
+            expect(try await browser.send(form, typed).address == waiting.address)
+            expect(try await browser.open(waiting.address + "/file").address == waiting.address)
             try await client.runReportJobs()
             let ready = try await browser.open(waiting.address)
             #expect(ready.text.contains("Download CSV") && ready.text.contains("Rows 1"), "\(ready.text)")
-            #expect(try await browser.open(ready.address + "/file").html.contains("Well,USD,12.50"))
+            expect(try await browser.open(ready.address + "/file").html.contains("Well,USD,12.50"))
 
             let stranger = Browser(client.client)
             try await stranger.signUp("sam")
-            #expect(try await stranger.open(ready.address + "/file").status == 404)
+            expect(try await stranger.open(ready.address + "/file").status == 404)
             for path in ["", "/queries", "/queries/new", "/schedules", "/schedules/new"] {
-                #expect(try await stranger.open(reports + path).status == 403, "\(path)")
+                expect(try await stranger.open(reports + path).status == 403, "\(path)")
             }
-            #expect(try await browser.send(ready.form()).text.contains("There are none yet."))
+            expect(try await browser.send(ready.form()).text.contains("There are none yet."))
         }
     }
 
     @Test func aQueryIsCorrectedPreviewedSavedAndScheduled() async throws {
         try await Self.organize { browser, reports, client, server in
             let form = try await browser.open(reports + "/queries/new").form()
-            #expect(try await browser.send(form, ["step": "preview"]).text.contains("2025-06 USD 1 12.50"))
+            expect(try await browser.send(form, ["step": "preview"]).text.contains("2025-06 USD 1 12.50"))
             let wrong = try await browser.send(
                 form,
                 ["query": "\r\nselect id,\r\n  mesage from gifts", "step": "save"]
@@ -78,7 +79,7 @@ import Testing
             _ = try await browser.send(paused.form(), ["step": "resume"])
             server.backend.advance(by: .seconds(16 * 86_400))
             try await client.runReportJobs()
-            #expect(
+            expect(
                 try await browser.open(made.address).text.contains("2025-06-01 to 2025-06-30, JSON, scheduled Ready")
             )
 
@@ -88,10 +89,10 @@ import Testing
             #expect(renamed.text.contains("The query is saved."))
             let stale = try await browser.send(saved, ["name": "Words", "step": "save"])
             #expect(stale.status == 412)
-            #expect(try await browser.send(stale.form(), ["step": "save"]).status == 200)
-            #expect(try await browser.send(saved, ["step": "delete"]).status == 409)
-            #expect(try await browser.send(made.form(), ["step": "delete"]).address == reports + "/schedules")
-            #expect(try await browser.send(saved, ["step": "delete"]).text.contains("Saved There are none yet."))
+            expect(try await browser.send(stale.form(), ["step": "save"]).status == 200)
+            expect(try await browser.send(saved, ["step": "delete"]).status == 409)
+            expect(try await browser.send(made.form(), ["step": "delete"]).address == reports + "/schedules")
+            expect(try await browser.send(saved, ["step": "delete"]).text.contains("Saved There are none yet."))
         }
     }
 }

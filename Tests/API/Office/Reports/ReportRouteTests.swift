@@ -2,6 +2,7 @@ import Domain
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import APIKit
@@ -26,8 +27,8 @@ import Testing
             let accepted = try await request("csv")
             let path = try #require(accepted.headers[.location])
             #expect(accepted.status == 202 && accepted.json["status"].string == "queued")
-            #expect(try await request("csv").headers[.location] == path)
-            #expect(try await client.send(.get, path + "/file", as: ada).code == "not-ready")
+            expect(try await request("csv").headers[.location] == path)
+            expect(try await client.send(.get, path + "/file", as: ada).code == "not-ready")
             let json = try #require(try await request("json").headers[.location])
             let pdf = try #require(try await request("pdf").headers[.location])
             try await client.runReportJobs()
@@ -43,16 +44,16 @@ import Testing
                 as: ada
             )
             #expect(totals.json["raised"]["amount"].int == 1_250)
-            #expect(
+            expect(
                 try await client.send(.get, json + "/file", as: ada).json["rows"].array?.first?.array?.first
                     == .int(1_250)
             )
-            #expect(try await client.send(.get, pdf + "/file", as: ada).text.hasPrefix("%PDF-"))
+            expect(try await client.send(.get, pdf + "/file", as: ada).text.hasPrefix("%PDF-"))
             let inbox = try await client.send(.get, "/v1/notifications", as: ada).json["items"].array ?? []
             #expect(inbox.count { $0["kind"].string == "report-ready" } == 3, "\(inbox)")
 
-            #expect(try await client.send(.delete, pdf, as: ada).status == 204)
-            #expect(try await client.send(.get, "/v1/reports", as: ada).json["items"].array?.count == 2)
+            expect(try await client.send(.delete, pdf, as: ada).status == 204)
+            expect(try await client.send(.get, "/v1/reports", as: ada).json["items"].array?.count == 2)
             server.backend.advance(by: .seconds(31 * 86_400))
             try await client.runReportJobs()
             let expired = try await client.send(.get, path + "/file", as: ada)
@@ -71,7 +72,7 @@ import Testing
             let cursor = try #require(first["nextCursor"].string)
             let second = try await client.send(.get, "/v1/report-definitions?limit=4&cursor=\(cursor)", as: ada).json
             #expect(second["items"].array?.map { $0["id"].string } == ["statement", "orders", id])
-            #expect(try await client.send(.get, "/v1/report-definitions/sales", as: ada).json["query"].string != nil)
+            expect(try await client.send(.get, "/v1/report-definitions/sales", as: ada).json["query"].string != nil)
 
             let draft =
                 #"{"report": "\#(id)", "format": "csv", "start": "2020-01-01T00:00", "timeZone": "UTC", "#
@@ -82,10 +83,10 @@ import Testing
             let change = #"{"query": "select id from gifts"}"#
             let changed = try await client.send(.patch, path, as: ada, ifMatch: saved.headers[.eTag], body: change)
             #expect(changed.json["version"].int == 2)
-            #expect(
+            expect(
                 try await client.send(.patch, path, as: ada, ifMatch: saved.headers[.eTag], body: change).status == 412
             )
-            #expect(try await client.send(.delete, path, as: ada).code == "definition-in-use")
+            expect(try await client.send(.delete, path, as: ada).code == "definition-in-use")
 
             server.backend.advance(by: .seconds(86_400))
             try await client.runReportJobs()
@@ -99,7 +100,7 @@ import Testing
 
             let export = try await client.send(.get, "/v1/users/me/export", as: ada).json
             #expect(["reports", "reportDefinitions", "reportSchedules"].map { export[$0].array?.count } == [1, 1, 1])
-            #expect(try await client.send(.delete, "/v1/users/\(ada.id)").status < 300)
+            expect(try await client.send(.delete, "/v1/users/\(ada.id)").status < 300)
             try await server.platform.work.workers.drain()
             #expect(!server.backend.contents.contains { (0xBC...0xC7).contains($0.key[3]) })
         }
@@ -134,9 +135,9 @@ import Testing
             }
             for organization in [bob.id, "123456"] {
                 let body = #"{"organizationId": "\#(organization)", "report": "sales", "format": "csv"}"#
-                #expect(try await client.send(.post, "/v1/reports", as: ada, body: body).status == 403)
+                expect(try await client.send(.post, "/v1/reports", as: ada, body: body).status == 403)
                 for path in ["reports", "report-definitions", "report-schedules"] {
-                    #expect(
+                    expect(
                         try await client.send(.get, "/v1/\(path)?organizationId=\(organization)", as: ada).status == 403
                     )
                 }

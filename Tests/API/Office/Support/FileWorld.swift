@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -28,7 +29,7 @@ struct FileWorld {
             let world = FileWorld(server: server, client: client, outside: outside)
             world.settings.set(.supportInbound, to: true)
             try await script(world)
-            #expect(try await Verification(Database(server.backend)).run().breaches == [])
+            expect(try await Verification(Database(server.backend)).run().breaches == [])
         }
     }
 

@@ -1,4 +1,5 @@
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -37,12 +38,12 @@ import Testing
             #expect(refused.status == 422 && refused.text.contains("Subject") && refused.text.contains("Kept"))
             let typed = ["subject": "<b>Twice</b>", "text": " Charged\ttwice?\r\nHelp "]
             let page = try await jo.send(form, typed).address
-            #expect(try await jo.send(form, typed).address == page)
+            expect(try await jo.send(form, typed).address == page)
             let queue = try await gil.open("/support")
             #expect(queue.text.contains("<b>Twice</b> 1001, Name of joe New Answer within"), "\(queue.text)")
 
             let (gils, hanas) = (try await gil.open(page), try await hana.open(page))
-            #expect(try await hana.send(hanas.form(page + "?step"), ["step": "claim"]).text.contains("with you"))
+            expect(try await hana.send(hanas.form(page + "?step"), ["step": "claim"]).text.contains("with you"))
             let late = try await gil.send(gils.form(), ["text": "Only once"])
             #expect(late.status == 409 && late.text.contains("Name of hana took this case first"), "\(late.text)")
             let noted = try await gil.send(late.form(), ["to": "note"])
@@ -51,17 +52,17 @@ import Testing
             // The case has changed since this form was rendered, but not its priority.
             let edited = try await gil.send(gils.form(page + "?edit"), ["priority": "high"])
             #expect(edited.text.contains("with Name of hana"), "\(edited.text)")
-            #expect(try edited.form(page + "?edit").fields["priority"] == "high")
+            expect(try edited.form(page + "?edit").fields["priority"] == "high")
             _ = try await hana.send(hana.open(page).form(), ["text": "All is well", "then": "close"])
 
             let closed = try await jo.open(page)
             #expect(closed.text.contains("All is well") && !closed.html.contains("Only once"))
             #expect(!closed.html.contains("Internal") && closed.text.contains("Closed"))
-            #expect(try await jo.send(closed.form(page + "?rate"), ["score": "5"]).text.contains("Rated 5 of 5"))
-            #expect(try await jo.open(page + "/history").status == 404)
-            #expect(try await gil.open(page + "/history").text.contains("Changed priority: high"))
-            #expect(try await gil.open("/support?q=%231001").text.contains("<b>Twice</b>"))
-            #expect(try await gil.open("/support").text.contains("There are no cases here"))
+            expect(try await jo.send(closed.form(page + "?rate"), ["score": "5"]).text.contains("Rated 5 of 5"))
+            expect(try await jo.open(page + "/history").status == 404)
+            expect(try await gil.open(page + "/history").text.contains("Changed priority: high"))
+            expect(try await gil.open("/support?q=%231001").text.contains("<b>Twice</b>"))
+            expect(try await gil.open("/support").text.contains("There are no cases here"))
         }
     }
 
@@ -72,10 +73,10 @@ import Testing
             }
             let gil = try await Self.browser(of: scene.gil, scene)
             let form = try await gil.open(pages[0]).form(pages[0] + "?merge")
-            #expect(try await gil.send(form, ["into": "7"]).text.contains("There is no case with this number"))
+            expect(try await gil.send(form, ["into": "7"]).text.contains("There is no case with this number"))
             let target = try await gil.send(form, ["into": "# 1002"])
             #expect(target.address == pages[1] && target.text.contains("About A"))
-            #expect(try await gil.open(pages[0]).text.contains("This case continues in another case"))
+            expect(try await gil.open(pages[0]).text.contains("This case continues in another case"))
         }
     }
 
@@ -84,17 +85,17 @@ import Testing
             let (admin, jo) = (
                 try await Self.browser("admin", "secret", scene), try await Self.browser(of: scene.jo, scene)
             )
-            #expect(try await jo.open("/console/support").status == 403)
+            expect(try await jo.open("/console/support").status == 403)
             let form = try await admin.open("/console/support").form()
-            #expect(try await admin.send(form, ["username": "nobody"]).text.contains("No account has this username"))
-            #expect(try await admin.send(form, ["username": "joe"]).text.contains("Name of joe"))
-            #expect(try await !admin.send(form, ["remove": "hana"]).text.contains("Name of hana"))
+            expect(try await admin.send(form, ["username": "nobody"]).text.contains("No account has this username"))
+            expect(try await admin.send(form, ["username": "joe"]).text.contains("Name of joe"))
+            expect(try await !admin.send(form, ["remove": "hana"]).text.contains("Name of hana"))
 
             let team = ["name": "Money", "categories": "Refunds\r\n\r\n Payouts", "member-\(scene.gil.id)": "on"]
             let saved = try await admin.send(admin.open("/console/support/team").form(), team)
             #expect(saved.text.contains("Money Refunds, Payouts Name of gil"), "\(saved.text)")
             let editor = try await admin.open("/console/support/team?team=Money")
-            #expect(try editor.form().fields["member-\(scene.gil.id)"] == "on")
+            expect(try editor.form().fields["member-\(scene.gil.id)"] == "on")
             let deleted = try await admin.send(editor.form("/console/support/team?delete"), ["step": "delete"])
             #expect(deleted.status == 200 && !deleted.text.contains("Refunds"))
         }

@@ -3,6 +3,7 @@ import HTTPTypes
 import HummingbirdTesting
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -55,9 +56,9 @@ import Testing
             let after = try await Self.view(of: requester, paths, scene)
             #expect(after.count == before.count)
             for (old, new) in zip(before, after) { #expect(old == new) }
-            #expect(try await scene.get("/v1/attachments/\(file)", as: requester).status == 404)
-            #expect(try await scene.get("/v1/attachments/\(file)", as: scene.gil).status == 200)
-            #expect(try await scene.list("subject", SupportScene.cases + "?q=secret", as: scene.gil).count == 3)
+            expect(try await scene.get("/v1/attachments/\(file)", as: requester).status == 404)
+            expect(try await scene.get("/v1/attachments/\(file)", as: scene.gil).status == 200)
+            expect(try await scene.list("subject", SupportScene.cases + "?q=secret", as: scene.gil).count == 3)
             let texts = try await scene.list("text", paths[1] + "/messages", as: scene.gil)
             #expect(texts == ["About Open", "About Merged", "Hello", "secret", "secret"])
         }
@@ -73,10 +74,10 @@ import Testing
             let path = try await scene.raise("Shared", #", "organizationId": "\#(id)""#)
             try await scene.post(path + "/close", as: cleo)
             try await scene.post(path + "/rating", as: cleo, #"{"score": 2, "comment": "Zebra"}"#)
-            #expect(try await scene.get("/v1/users/me/export", as: cleo).text.contains("Zebra"))
-            #expect(try await scene.client.send(.delete, "/v1/users/\(cleo.id)").status < 300)
+            expect(try await scene.get("/v1/users/me/export", as: cleo).text.contains("Zebra"))
+            expect(try await scene.client.send(.delete, "/v1/users/\(cleo.id)").status < 300)
             try await scene.pass(hours: 1)
-            #expect(try await scene.get(path, as: jo).json["rating"] == .object(["score": .int(2), "comment": .null]))
+            expect(try await scene.get(path, as: jo).json["rating"] == .object(["score": .int(2), "comment": .null]))
         }
     }
 
@@ -90,15 +91,15 @@ import Testing
             try await scene.post(path + "/rating", as: scene.jo, #"{"score": 2, "comment": "Zebra"}"#)
             try await scene.post(path + "/reopen", as: scene.jo)
             try await scene.pass()
-            #expect(try await scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status < 300)
+            expect(try await scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status < 300)
             try await scene.pass()
             try await scene.pass(hours: 1)
 
-            #expect(try await scene.status(path) == "closed")
-            #expect(try await scene.get("/v1/attachments/\(file)", as: scene.gil).status == 404)
-            #expect(try await scene.list("text", path + "/messages", as: scene.gil).count == 3)
+            expect(try await scene.status(path) == "closed")
+            expect(try await scene.get("/v1/attachments/\(file)", as: scene.gil).status == 404)
+            expect(try await scene.list("text", path + "/messages", as: scene.gil).count == 3)
             for uri in [path, path + "/messages", path + "/history", "/v1/notifications"] {
-                #expect(try await !scene.get(uri, as: scene.gil).text.contains("Zebra"), "\(uri)")
+                expect(try await !scene.get(uri, as: scene.gil).text.contains("Zebra"), "\(uri)")
             }
         }
     }

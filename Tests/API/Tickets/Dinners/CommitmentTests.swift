@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import HTTPTypes
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -64,20 +65,20 @@ import Testing
             let again = try await raise.enter(50_000)
             #expect(again.status == 200 && again.json["id"].string == raise.first)
             try await raise.enter(10_000)
-            #expect(try await raise.screen() == [0, 60_000])
-            #expect(try await raise.change("write-off", as: scene.clerk.accessToken).status == 404)
-            for _ in 0..<2 { #expect(try await raise.change("undo", as: scene.clerk.accessToken).status == 200) }
-            #expect(try await raise.screen() == [0, 10_000])
-            #expect(try await raise.enter(50_000).status == 201)
-            #expect(try await raise.change("write-off").json["status"].string == "written-off")
-            #expect(try await raise.screen() == [0, 10_000])
+            expect(try await raise.screen() == [0, 60_000])
+            expect(try await raise.change("write-off", as: scene.clerk.accessToken).status == 404)
+            for _ in 0..<2 { expect(try await raise.change("undo", as: scene.clerk.accessToken).status == 200) }
+            expect(try await raise.screen() == [0, 10_000])
+            expect(try await raise.enter(50_000).status == 201)
+            expect(try await raise.change("write-off").json["status"].string == "written-off")
+            expect(try await raise.screen() == [0, 10_000])
         }
     }
 
     @Test func theScreenNamesAPartyOnlyWithItsConsent() async throws {
         try await Raise.run { raise, scene in
             let (browser, consent) = (Browser(scene.base.client.client), raise.party.path + "/commitments/consent")
-            #expect(try await scene.send(.put, consent, #"{"showName": true}"#).status == 404)
+            expect(try await scene.send(.put, consent, #"{"showName": true}"#).status == 404)
             let page = try await browser.open("/causes/\(scene.id)/screen").text
             #expect(
                 page.contains("Promised by paddle 101") && page.contains("$500 promised") && !page.contains("Vera"),
@@ -85,7 +86,7 @@ import Testing
             )
             for isShown in [false, true] {
                 try await scene.must(.put, consent, #"{"showName": \#(isShown)}"#, as: raise.token)
-                #expect(
+                expect(
                     try await scene.must(.get, scene.event + "/paddle-raise").text.contains("Vera Verity") == isShown
                 )
             }
@@ -95,33 +96,33 @@ import Testing
     @Test func oneCardGiftPaysAllThatTheGuestHasSeen() async throws {
         try await Raise.run { raise, scene in
             try await raise.enter(10_000)
-            #expect(try await raise.pay(50_000).code == "commitments-changed")
-            #expect(try await raise.pay(60_000, by: #"{"type": "card", "token": "tok_declined"}"#).status == 402)
-            #expect(try await raise.screen() == [0, 60_000])
+            expect(try await raise.pay(50_000).code == "commitments-changed")
+            expect(try await raise.pay(60_000, by: #"{"type": "card", "token": "tok_declined"}"#).status == 402)
+            expect(try await raise.screen() == [0, 60_000])
             let gift = try #require(try await raise.pay(60_000).json["id"].string)
-            #expect(try await raise.screen() == [60_000, 0])
-            #expect(try await raise.pay(60_000).code == "commitments-changed")
-            #expect(try await raise.change("undo").code == "illegal-transition")
-            #expect(
+            expect(try await raise.screen() == [60_000, 0])
+            expect(try await raise.pay(60_000).code == "commitments-changed")
+            expect(try await raise.change("undo").code == "illegal-transition")
+            expect(
                 try await scene.must(.get, scene.event + "/commitments/export").text.ranges(of: ",paid,0,#\(gift),")
                     .count == 2
             )
 
             try await scene.must(.post, "/v1/donations/\(gift)/refunds", "{}")
             try await scene.wait(hours: 2)
-            #expect(try await raise.screen() == [0, 0])
-            #expect(try await raise.reminders() == 0)
+            expect(try await raise.screen() == [0, 0])
+            expect(try await raise.reminders() == 0)
         }
     }
 
     @Test func aChequePaysOnceAndABouncedOneOpensTheCommitmentAgain() async throws {
         try await Raise.run { raise, scene in
             let gift = try #require(try await raise.cheque().json["id"].string)
-            #expect(try await raise.cheque().code == "already-paid")
-            #expect(try await raise.screen() == [50_000, 0])
-            #expect(try await scene.balance("undeposited") == 50_000)
+            expect(try await raise.cheque().code == "already-paid")
+            expect(try await raise.screen() == [50_000, 0])
+            expect(try await scene.balance("undeposited") == 50_000)
             try await scene.must(.post, scene.organization + "/offline-gifts/\(gift)/void", "{}")
-            #expect(try await raise.screen() == [0, 50_000])
+            expect(try await raise.screen() == [0, 50_000])
         }
     }
 
@@ -138,22 +139,22 @@ import Testing
                 scene.organization + "/offline-gifts/\(gift)/cause",
                 #"{"eventId": "\#(cause)"}"#
             )
-            #expect(try await raise.screen() == [0, 50_000])
+            expect(try await raise.screen() == [0, 50_000])
         }
     }
 
     @Test(arguments: ["undo", "cheque"]) func aCardThatIsUnderWayStillCounts(meanwhile: String) async throws {
         try await Raise.run { raise, scene in
-            #expect(try await raise.pay(50_000, by: CheckoutScene.checkout).status == 202)
-            #expect(try await raise.pay(50_000).code == "payment-in-progress")
-            #expect(try await (meanwhile == "undo" ? raise.change("undo") : raise.cheque()).status < 300)
+            expect(try await raise.pay(50_000, by: CheckoutScene.checkout).status == 202)
+            expect(try await raise.pay(50_000).code == "payment-in-progress")
+            expect(try await (meanwhile == "undo" ? raise.change("undo") : raise.cheque()).status < 300)
             try await scene.base.runJobs()
             let session = try #require(scene.base.world.sessions(at: scene.base.now).last)
             scene.base.world.pay(session: session.id, at: scene.base.now)
             try await scene.wait(hours: 1)
             let own = try await scene.get(raise.party.path + "/commitments", as: raise.token)
             #expect(own["commitments"].array?.map { $0["status"].string } == ["paid"])
-            #expect(try await raise.screen() == [meanwhile == "undo" ? 50_000 : 100_000, 0])
+            expect(try await raise.screen() == [meanwhile == "undo" ? 50_000 : 100_000, 0])
         }
     }
 
@@ -168,18 +169,18 @@ import Testing
             let link = try #require(try await scene.base.links("/guest/open", inMailsWith: "commitments-reminder").last)
             let browser = Browser(scene.base.client.client)
             _ = try await browser.send(browser.open("/guest/open?token=\(link)&page=commitments").form())
-            #expect(try await scene.base.payByCard(browser).text.contains("Thank you for your gift"))
-            #expect(try await raise.screen() == [50_000, 0])
+            expect(try await scene.base.payByCard(browser).text.contains("Thank you for your gift"))
+            expect(try await raise.screen() == [50_000, 0])
         }
     }
 
     @Test func aRefundedPartyAndABlockedClerkEnterNothing() async throws {
         try await Raise.run { raise, scene in
             try await scene.must(.post, raise.party.path + "/refunds", "{}")
-            #expect(try await raise.enter(100).status == 422)
+            expect(try await raise.enter(100).status == 422)
             try await scene.must(.post, "/v1/users/\(scene.clerk.id)/block", as: scene.base.client.token)
-            #expect(try await raise.change("undo", as: scene.clerk.accessToken).status >= 400)
-            #expect(try await raise.pay(50_000).status == 201)
+            expect(try await raise.change("undo", as: scene.clerk.accessToken).status >= 400)
+            expect(try await raise.pay(50_000).status == 201)
         }
     }
 
@@ -197,12 +198,12 @@ import Testing
                 DinnerScene.cheque + #", "email": "\#(GuestScene.address)""#
             )
             let token = try await scene.base.token(of: scene.base.signInLink())
-            #expect(try await scene.must(.get, "/v1/guests/me/export", as: token).text.contains("\"\(raise.first)\""))
+            expect(try await scene.must(.get, "/v1/guests/me/export", as: token).text.contains("\"\(raise.first)\""))
             try await scene.must(.delete, "/v1/guests/me", as: token)
             try await scene.wait(hours: 2)
-            #expect(try await scene.base.tables(containing: "Vera Verity") == [PersonalDataWorld.receiptsTable])
-            #expect(try await raise.reminders() == 0)
-            #expect(try await scene.items(scene.event + "/commitments").map { $0["paddle"].int } == [101])
+            expect(try await scene.base.tables(containing: "Vera Verity") == [PersonalDataWorld.receiptsTable])
+            expect(try await raise.reminders() == 0)
+            expect(try await scene.items(scene.event + "/commitments").map { $0["paddle"].int } == [101])
         }
     }
 

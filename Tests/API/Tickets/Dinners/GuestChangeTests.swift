@@ -2,6 +2,7 @@ import Domain
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -27,8 +28,8 @@ import Testing
             try await scene.change(place, #""lastName": "Pat", "email": "pta@example.org""#, at: party.path, as: host)
             let typo = try await scene.link(mailedTo: "pta@example.org")
             try await scene.change(place, #""email": "pat@example.org""#, at: party.path, as: host)
-            #expect(try await scene.base.open(typo).status >= 400)
-            #expect(try await scene.base.mails(to: "pat@example.org").joined().contains("still needs some details"))
+            expect(try await scene.base.open(typo).status >= 400)
+            expect(try await scene.base.mails(to: "pat@example.org").joined().contains("still needs some details"))
 
             let pat = try await scene.base.token(of: scene.link(mailedTo: "pat@example.org"))
             let answer = #"{"name": "Pat", "answers": [{"questionId": 1, "answer": "Vegan"}]}"#
@@ -37,10 +38,10 @@ import Testing
             let seen = try await scene.must(.get, party.path + "/guests", as: host).text
             #expect(seen.contains("pat@example.org") && !seen.contains("Vegan") && !seen.contains("Wheelchair"))
             try await scene.must(.post, party.path + "/guests/mails", #"{"ticketIds": ["\#(place)"]}"#, as: host)
-            #expect(try await scene.base.mails(to: "pat@example.org").count == 2)
+            expect(try await scene.base.mails(to: "pat@example.org").count == 2)
 
             try await scene.change(place, #""email": "\#(GuestScene.address)""#, at: party.path, as: host)
-            #expect(try await !scene.must(.get, "/v1/tickets/\(place)", as: host).text.contains("Vegan"))
+            expect(try await !scene.must(.get, "/v1/tickets/\(place)", as: host).text.contains("Vegan"))
         }
     }
 
@@ -54,15 +55,15 @@ import Testing
             let guest = try #require(try await scene.items(scene.event + "/guests?q=cole").first)
             #expect(guest["guestNumber"].int == 1 && guest["email"].string == nil)
             let scan = #"{"code": "\#(code)", "gate": "A", "nonce": "1"}"#
-            #expect(try await scene.must(.post, "/v1/check-ins", scan).json["reason"].string == "transferred")
-            #expect(try await scene.send(.get, "/v1/tickets/\(place)", as: vera).status == 404)
-            #expect(try await scene.base.mails().count { $0.contains("Another guest now has your place") } == 1)
+            expect(try await scene.must(.post, "/v1/check-ins", scan).json["reason"].string == "transferred")
+            expect(try await scene.send(.get, "/v1/tickets/\(place)", as: vera).status == 404)
+            expect(try await scene.base.mails().count { $0.contains("Another guest now has your place") } == 1)
             for (members, refusal) in [
                 (#""replaces": 0, "lastName": "Dunn""#, "guest-changed"), (#""email": "c@example.org""#, "forbidden"),
                 (#""paddle": 7"#, "forbidden"),
             ] {
                 let body = #"{"guests": [{"ticketId": "\#(place)", \#(members)}]}"#
-                #expect(try await scene.send(.post, scene.event + "/guests/changes", body, as: cleo).code == refusal)
+                expect(try await scene.send(.post, scene.event + "/guests/changes", body, as: cleo).code == refusal)
             }
         }
     }
@@ -79,13 +80,13 @@ import Testing
             scene.base.server.backend.level = .newest
             try await Backfills(scene.base.server.platform.services.database, capabilities: Capabilities.all).complete()
             try await scene.must(.delete, member)
-            #expect(try await scene.send(.get, ticket, as: cleo).status == 404)
-            #expect(
+            expect(try await scene.send(.get, ticket, as: cleo).status == 404)
+            expect(
                 try await scene.send(.post, ticket + "/transfer", #"{"email": "c@example.org"}"#, as: cleo).status
                     == 404
             )
-            #expect(try await scene.get(ticket)["code"] == added.json["tickets"].array?.first?["code"])
-            #expect(try await scene.items(scene.event + "/guests").map { $0["name"].string } == ["Sam Speaker"])
+            expect(try await scene.get(ticket)["code"] == added.json["tickets"].array?.first?["code"])
+            expect(try await scene.items(scene.event + "/guests").map { $0["name"].string } == ["Sam Speaker"])
         }
     }
 
@@ -93,8 +94,8 @@ import Testing
         try await DinnerScene.run { scene in
             let place = try await scene.add("Sam Speaker", scene.seat).tickets[0]
             try await scene.change(place, #""email": "sam@example.org""#)
-            #expect(try await scene.items(scene.event + "/guests?q=sam%40").first?["name"].string == "Sam Speaker")
-            #expect(try await scene.base.mails(to: "sam@example.org").count == 1)
+            expect(try await scene.items(scene.event + "/guests?q=sam%40").first?["name"].string == "Sam Speaker")
+            expect(try await scene.base.mails(to: "sam@example.org").count == 1)
         }
     }
 
@@ -109,7 +110,7 @@ import Testing
             #expect(refused.status == 422 && refused.text.contains("Line 2"), "\(refused.text)")
             let names = "Ada Zorn\tvegan\nHugh\tBell\thugh@example.org"
             for saved in ["2 guests", "0 guests"] {
-                #expect(try await office.send(refused.form(), ["names": names]).text.contains(saved))
+                expect(try await office.send(refused.form(), ["names": names]).text.contains(saved))
             }
             let seated = try await office.send(office.open(list).form(), ["all": "yes", "step": "seat", "seat": "3"])
             #expect(seated.text.contains("Saved: 10 guests."), "\(seated.text)")
@@ -122,7 +123,7 @@ import Testing
             #expect(
                 admitted.text.contains("Come in: 10 guests. Table 3.") && admitted.text.contains("No guest matches")
             )
-            #expect(try await scene.items(scene.event + "/guests?arrived=true&table=3").count == 10)
+            expect(try await scene.items(scene.event + "/guests?arrived=true&table=3").count == 10)
         }
     }
 
@@ -146,7 +147,7 @@ import Testing
             let typed = ["guest\(places[1])-note": "Speaks first", "guest\(places[2])-email": "a,b@example.org"]
             let refused = try await office.send(form, typed)
             #expect(refused.status == 422)
-            #expect(try await scene.items(scene.event + "/guests")[1]["note"].string == nil)
+            expect(try await scene.items(scene.event + "/guests")[1]["note"].string == nil)
             _ = try await office.send(refused.form(), ["guest\(places[2])-email": ""])
             let guest = try await scene.items(scene.event + "/guests")[1]
             #expect(guest["name"].string == "Nair" && guest["note"].string == "Speaks first")

@@ -1,4 +1,5 @@
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -16,17 +17,17 @@ import Testing
             }
             try await scene.must(.post, scene.event + "/tables", Self.tables)
             try await scene.must(.put, scene.event + "/parties/\(party.id)/table", #"{"table": 2}"#)
-            #expect(try await seated() == ["0", "10!"])
+            expect(try await seated() == ["0", "10!"])
             let moves = party.tickets.prefix(2).map { #"{"ticketId": "\#($0)", "table": 1}"# }.joined(separator: ", ")
             let unknown = #"{"seats": [\#(moves), {"ticketId": "\#(party.tickets[2])", "table": 3}]}"#
-            #expect(try await scene.send(.post, scene.event + "/seats", unknown).status == 422)
-            #expect(try await seated() == ["0", "10!"])
+            expect(try await scene.send(.post, scene.event + "/seats", unknown).status == 422)
+            expect(try await seated() == ["0", "10!"])
             try await scene.must(.post, scene.event + "/seats", #"{"seats": [\#(moves)]}"#)
-            #expect(try await seated() == ["2", "8"])
-            #expect(try await scene.send(.delete, scene.event + "/tables/1").code == "table-in-use")
+            expect(try await seated() == ["2", "8"])
+            expect(try await scene.send(.delete, scene.event + "/tables/1").code == "table-in-use")
             try await scene.must(.post, party.path + "/refunds", "{}")
             try await scene.must(.delete, scene.event + "/tables/1")
-            #expect(try await seated() == ["0"])
+            expect(try await seated() == ["0"])
         }
     }
 
@@ -42,11 +43,11 @@ import Testing
                 try await scene.must(.put, scene.event + "/parties/\(abe.id)/paddle", #"{"paddle": \#(number)}"#)
             }
             try await scene.must(.put, scene.event + "/parties/\(zoe.id)/paddle", #"{"paddle": 7}"#)
-            #expect(
+            expect(
                 try await scene.send(.put, scene.event + "/parties/\(zoe.id)/paddle", #"{"paddle": 101}"#).code
                     == "paddle-taken"
             )
-            #expect(
+            expect(
                 try await scene.send(.post, scene.event + "/commitments", #"{"paddle": 101, "amount": 500}"#).status
                     == 422
             )
@@ -67,10 +68,10 @@ import Testing
             )
             #expect(scanned.text.contains("Table 2"), "\(scanned.text)")
             let (office, lists) = (try await scene.browser(), "/organize/\(scene.id)/seating/lists?by=")
-            #expect(try await office.open(lists + "name").text.contains("<Speaker>, Sam 2 101"))
-            #expect(try await office.open(lists + "table").text.contains("Table 2 Guest Party Paddle Sam <Speaker>"))
-            #expect(try await office.open(lists + "meal").text.contains("Table 2: 1 guest"))
-            #expect(try await scene.must(.get, scene.event + "/guests/export").text.contains(",2,101,Sam,"))
+            expect(try await office.open(lists + "name").text.contains("<Speaker>, Sam 2 101"))
+            expect(try await office.open(lists + "table").text.contains("Table 2 Guest Party Paddle Sam <Speaker>"))
+            expect(try await office.open(lists + "meal").text.contains("Table 2: 1 guest"))
+            expect(try await scene.must(.get, scene.event + "/guests/export").text.contains(",2,101,Sam,"))
         }
     }
 }

@@ -1,4 +1,5 @@
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -37,7 +38,7 @@ extension RouteAccess.Part {
         let code = try await client.send(.get, "/v1/orders/\(order)", as: requester).json["code"].string ?? ""
         for step in ["arrive", "start"] {
             let body = #"{"code": "\#(code)"}"#
-            #expect(try await client.send(.post, "/v1/orders/\(order)/\(step)", as: user, body: body).status == 200)
+            expect(try await client.send(.post, "/v1/orders/\(order)/\(step)", as: user, body: body).status == 200)
         }
         ids["orders"] = order
     }
