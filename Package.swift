@@ -116,11 +116,12 @@ let systemLibraries: [Target] = [
     .binding("CSpawn"),
     .binding("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
     .target(name: "CChecksum", path: "Sources/Bindings/CChecksum"),
+    .target(name: "CRocksChecks", dependencies: ["CRocksDB"], path: "Sources/Bindings/CRocksChecks"),
 ]
 
 let store: [Target] = [
     .module("Raft", [.deque]),
-    .module("KVStore", ["CChecksum", "CLZ4", "CPrefetch", "CRocksDB", "Raft", .deque, .heap]),
+    .module("KVStore", ["CChecksum", "CLZ4", "CPrefetch", "CRocksChecks", "CRocksDB", "Raft", .deque, .heap]),
     .module("GalaCertificates", in: "Sources/Certificates", [.asn1, .crypto, .x509]),
     .module(
         "GalaNode",
@@ -358,7 +359,8 @@ let package = Package(
     ] + indirectPackages.map { .github("apple/\($0.name)", $0.version) },
     targets: [
         systemLibraries, store, domain, capabilities, api, programs, testSupport, testTools, releaseClients, tests,
-    ].flatMap { $0 }
+    ].flatMap { $0 },
+    cxxLanguageStandard: .cxx17
 )
 
 // This target brings its own entry point, which `swift test` cannot filter. Only the optimized build needs it.

@@ -167,6 +167,11 @@ public final class RocksEngine: Engine, @unchecked Sendable {
         try withDatabase { database throws(EngineError) in try database.fileBytes(in: range) }
     }
 
+    /// Returns the SST files that currently hold the data.
+    package func tables() throws(EngineError) -> [RocksTable] {
+        try withDatabase { database throws(EngineError) in database.tables }
+    }
+
     /// Compacts the range in the background. RocksDB by itself compacts only as more data is written.
     public func reclaim(_ range: KeyRange) throws(EngineError) {
         try withDatabase { database throws(EngineError) in reclaimThread.add(range, database) }

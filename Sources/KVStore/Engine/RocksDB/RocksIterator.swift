@@ -1,6 +1,7 @@
+import CRocksChecks
 import CRocksDB
 
-/// Owns a RocksDB iterator.
+/// Owns a RocksDB iterator. It is a checked one, because RocksDB's own can skip a damaged table without an error.
 ///
 /// Invariant: `iterator` is destroyed before its options, whose bounds point into `bounds`, and before the database and
 /// snapshot that it reads. The stored properties keep these alive until `deinit` has destroyed it.
@@ -19,7 +20,7 @@ final class RocksIterator: EngineIterator {
         if caching == .bypass { rocksdb_readoptions_set_fill_cache(options.pointer, 0) }
         bounds = Self.setBounds(options.pointer, range)
         RocksDatabase.disablePerfCounters()
-        guard let created = rocksdb_create_iterator(database.pointer, options.pointer) else {
+        guard let created = gala_create_checked_iterator(database.pointer, options.pointer) else {
             preconditionFailure("RocksDB failed to create an iterator")
         }
         iterator = created

@@ -1,3 +1,4 @@
+import CRocksChecks
 import CRocksDB
 
 extension RocksOptions {
@@ -18,6 +19,7 @@ extension RocksOptions {
     /// Converts the options to their RocksDB representation.
     func makeHandle(_ layout: FileLayout) -> RocksHandle {
         let options = RocksHandle(rocksdb_options_create(), destroy: rocksdb_options_destroy)
+        gala_options_set_checked_file_system(options.pointer)
         setLimits(options.pointer)
         setTableFormat(options.pointer, layout)
         setDiagnostics(options.pointer)
@@ -50,7 +52,7 @@ extension RocksOptions {
         let cache = makeCache()
         rocksdb_block_based_options_set_block_cache(table.pointer, cache.pointer)
         rocksdb_block_based_options_set_block_size(table.pointer, blockBytes)
-        rocksdb_block_based_options_set_format_version(table.pointer, 5)
+        rocksdb_block_based_options_set_format_version(table.pointer, GALA_TABLE_FORMAT_VERSION)
         // The table options take ownership of the filter policy. No other object here works that way.
         rocksdb_block_based_options_set_filter_policy(
             table.pointer,

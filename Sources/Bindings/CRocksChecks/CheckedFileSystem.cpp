@@ -1,0 +1,74 @@
+// A file system that reports each failed table read to the current `ReadMonitor`.
+
+#include <rocksdb/env.h>
+#include <rocksdb/file_system.h>
+#include <rocksdb/options.h>
+
+#include "CRocksChecks.h"
+#include "ReadMonitor.h"
+#include "TableFormat.h"
+#include "Unwrap.h"
+
+using namespace rocksdb;
+
+namespace gala {
+namespace {
+
+class CheckedFile final : public FSRandomAccessFileOwnerWrapper {
+public:
+    CheckedFile(std::unique_ptr<FSRandomAccessFile> file, TableFormat format)
+        : FSRandomAccessFileOwnerWrapper(std::move(file)), format_(std::move(format)) {}
+
+    IOStatus Read(uint64_t offset, size_t bytes, const IOOptions &options, Slice *result, char *scratch,
+                  IODebugContext *debug) const override {
+        IOStatus status = target()->Read(offset, bytes, options, result, scratch, debug);
+        if (status.ok() && result->size() < bytes && offset + result->size() < format_.fileBytes) {
+            status = format_.corruption("unexpected end of file", offset);
+        }
+        ReadMonitor *monitor = ReadMonitor::current();
+        if (!monitor) return status;
+        // Once a table is open, each read of an iterator is exactly one block.
+        if (status.ok() && !monitor->isOpeningTable()) status = format_.verifyBlock(*result, offset);
+        monitor->record(status);
+        return status;
+    }
+
+    /// Only a hint. If it were reported as unsupported, iterators would read several blocks at once.
+    IOStatus Prefetch(uint64_t offset, size_t bytes, const IOOptions &options, IODebugContext *debug) override {
+        target()->Prefetch(offset, bytes, options, debug).PermitUncheckedError();
+        return IOStatus::OK();
+    }
+
+private:
+    const TableFormat format_;
+};
+
+class CheckedFileSystem final : public FileSystemWrapper {
+public:
+    CheckedFileSystem() : FileSystemWrapper(FileSystem::Default()) {}
+
+    const char *Name() const override { return "gala.checked"; }
+
+    IOStatus NewRandomAccessFile(const std::string &path, const FileOptions &options,
+                                 std::unique_ptr<FSRandomAccessFile> *result, IODebugContext *debug) override {
+        if (!Slice(path).ends_with(".sst")) return target()->NewRandomAccessFile(path, options, result, debug);
+        TableFormat format;
+        IOStatus status = TableFormat::read(*target(), path, format);
+        if (status.ok()) status = target()->NewRandomAccessFile(path, options, result, debug);
+        if (status.ok()) *result = std::make_unique<CheckedFile>(std::move(*result), std::move(format));
+        if (ReadMonitor *monitor = ReadMonitor::current()) {
+            monitor->willOpenTable(path);
+            monitor->record(status);
+        }
+        return status;
+    }
+};
+
+}  // namespace
+}  // namespace gala
+
+void gala_options_set_checked_file_system(rocksdb_options_t *options) {
+    // Never destroyed, because background threads may use it while the process exits.
+    static Env *const environment = NewCompositeEnv(std::make_shared<gala::CheckedFileSystem>()).release();
+    gala::unwrap<Options>(options).env = environment;
+}

@@ -1,0 +1,91 @@
+// The merging iterator of RocksDB 7.8.3 drops a level's error at a table boundary and near range tombstones, and goes
+// on without that level. It then omits rows, and returns replaced and deleted ones. This wrapper learns of the error
+// from the file system instead, before the move returns:
+//
+//     CheckedIterator ──▶ RocksDB's iterator ──▶ CheckedFileSystem
+//            ▲                                          │
+//            └─────────────── ReadMonitor ◀─────────────┘
+
+#include <rocksdb/c.h>
+#include <rocksdb/iterator.h>
+#include <rocksdb/options.h>
+
+#include <memory>
+#include <utility>
+
+#include "CRocksChecks.h"
+#include "ReadMonitor.h"
+#include "Unwrap.h"
+
+using namespace rocksdb;
+
+namespace gala {
+namespace {
+
+class CheckedIterator final : public Iterator {
+public:
+    CheckedIterator(std::unique_ptr<Iterator> base, ReadMonitor monitor)
+        : base_(std::move(base)), monitor_(std::move(monitor)) {}
+
+    void SeekToFirst() override {
+        reposition([&] { base_->SeekToFirst(); });
+    }
+
+    void SeekToLast() override {
+        reposition([&] { base_->SeekToLast(); });
+    }
+
+    void Seek(const Slice &target) override {
+        reposition([&] { base_->Seek(target); });
+    }
+
+    void SeekForPrev(const Slice &target) override {
+        reposition([&] { base_->SeekForPrev(target); });
+    }
+
+    void Next() override {
+        reposition([&] { base_->Next(); });
+    }
+
+    void Prev() override {
+        reposition([&] { base_->Prev(); });
+    }
+
+    bool Valid() const override { return isValid_; }
+    Slice key() const override { return base_->key(); }
+    Slice value() const override { return base_->value(); }
+    Status status() const override { return monitor_.status().ok() ? base_->status() : monitor_.status(); }
+
+private:
+    /// A failure is permanent: RocksDB remembers a failed block or table, and would skip it without another read.
+    template <typename Move>
+    void reposition(Move move) {
+        if (!monitor_.status().ok()) return;
+        monitor_.observe(move);
+        isValid_ = monitor_.status().ok() && base_->Valid();
+    }
+
+    const std::unique_ptr<Iterator> base_;
+    ReadMonitor monitor_;
+    bool isValid_ = false;
+};
+
+/// RocksDB calls this table filter right after it has opened a table, or found it open.
+bool acceptOpenedTable(const TableProperties &) {
+    if (ReadMonitor *monitor = ReadMonitor::current()) monitor->didOpenTable();
+    return true;
+}
+
+}  // namespace
+}  // namespace gala
+
+rocksdb_iterator_t *gala_create_checked_iterator(rocksdb_t *database, rocksdb_readoptions_t *options) {
+    gala::unwrap<ReadOptions>(options).table_filter = gala::acceptOpenedTable;
+    gala::ReadMonitor monitor;
+    rocksdb_iterator_t *handle = nullptr;
+    // This already opens the tables of level 0.
+    monitor.observe([&] { handle = rocksdb_create_iterator(database, options); });
+    Iterator *&iterator = gala::unwrap<Iterator *>(handle);
+    iterator = new gala::CheckedIterator(std::unique_ptr<Iterator>(iterator), std::move(monitor));
+    return handle;
+}

@@ -1,0 +1,38 @@
+#pragma once
+
+// Detects damaged tables where RocksDB's C API cannot. See docs/decisions/0145.
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+struct rocksdb_t;
+struct rocksdb_iterator_t;
+struct rocksdb_options_t;
+struct rocksdb_readoptions_t;
+
+/// The `format_version` of all tables. A table that states another one is damaged.
+#define GALA_TABLE_FORMAT_VERSION 5
+
+/// Makes a database read its tables through the file system that checked iterators rely on.
+void gala_options_set_checked_file_system(struct rocksdb_options_t *options);
+
+/// Like `rocksdb_create_iterator`, but the iterator fails for good as soon as one of its table reads has failed.
+///
+/// The database must use the checked file system, without direct or mapped reads. `options` must not ask for readahead
+/// or asynchronous reads, and gets a table filter.
+struct rocksdb_iterator_t *gala_create_checked_iterator(struct rocksdb_t *database,
+                                                        struct rocksdb_readoptions_t *options);
+
+/// Reads a table from the disk, and verifies the checksums of all its blocks.
+///
+/// `proceed` is called after each read, with its size. It may block, and cancels the verification by returning false.
+/// On failure or cancellation, `*error` is set to a message that the caller frees with `rocksdb_free`.
+void gala_verify_table(const char *path, bool (*proceed)(void *context, size_t bytes), void *context, char **error);
+
+#ifdef __cplusplus
+}
+#endif
