@@ -286,6 +286,14 @@ extension NodeControl {
             counter("engine_lookups", "Single keys looked up in the engine.", metrics.rowsLookedUp),
             counter("engine_misses", "Engine lookups that found no key.", metrics.rowsMissed),
             counter("engine_iterators", "Iterators opened over the engine.", metrics.iterators),
+            counter("engine_scrubbed_bytes", "Bytes of tables read back to find damage.", metrics.scrubbedBytes),
+            counter("engine_scrubs", "Passes that have checked every table for damage.", metrics.scrubs),
+            MetricFamily(
+                "gala_engine_damaged_tables",
+                .gauge,
+                help: "Damaged tables found by the current or last pass.",
+                value: Double(metrics.damagedTables)
+            ),
         ] + [certificates] + (loopMetrics.map { Self.families($0) } ?? [])
     }
 

@@ -14,6 +14,7 @@ tests:
       - {series: 'gala_verification_timestamp_seconds{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_partitions_underreplicated{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_replicas_damaged{job="gala", instance="a"}', values: '0x300'}
+      - {series: 'gala_engine_damaged_tables{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_disk_full{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_clock_unconfirmed{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_clock_skew_seconds{job="gala", instance="a"}', values: '-3x300'}
@@ -42,6 +43,7 @@ tests:
       - {eval_time: 2h, alertname: GalaNodesDown}
       - {eval_time: 2h, alertname: GalaPartitionsUnderreplicated}
       - {eval_time: 2h, alertname: GalaReplicasDamaged}
+      - {eval_time: 2h, alertname: GalaTablesDamaged}
       - {eval_time: 2h, alertname: GalaDiskFull}
       - {eval_time: 2h, alertname: GalaClockUnconfirmed}
       - {eval_time: 2h, alertname: GalaClockSkew}
@@ -69,6 +71,7 @@ tests:
       - {series: 'gala_verification_breaches{job="gala", instance="a"}', values: '0x10 4x300'}
       - {series: 'gala_partitions_underreplicated{job="gala", instance="a"}', values: '5x300'}
       - {series: 'gala_replicas_damaged{job="gala", instance="a"}', values: '1x300'}
+      - {series: 'gala_engine_damaged_tables{job="gala", instance="a"}', values: '1x300'}
       - {series: 'gala_disk_full{job="gala", instance="a"}', values: '1x300'}
       - {series: 'gala_clock_unconfirmed{job="gala", instance="a"}', values: '1x300'}
       - {series: 'gala_clock_skew_seconds{job="gala", instance="a"}', values: '-120x300'}
@@ -120,6 +123,11 @@ tests:
         exp_alerts:
           - exp_labels: {job: gala, instance: a, severity: critical}
             exp_annotations: {summary: 1 replicas on a are damaged}
+      - eval_time: 2h
+        alertname: GalaTablesDamaged
+        exp_alerts:
+          - exp_labels: {job: gala, instance: a, severity: critical}
+            exp_annotations: {summary: 1 tables on a are damaged}
       - eval_time: 2h
         alertname: GalaDiskFull
         exp_alerts:

@@ -50,6 +50,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} replicas on {{ $labels.instance }} are damaged"
+      - alert: GalaTablesDamaged
+        expr: gala_engine_damaged_tables > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} tables on {{ $labels.instance }} are damaged"
       - alert: GalaDiskFull
         expr: gala_disk_full > 0
         for: 1m

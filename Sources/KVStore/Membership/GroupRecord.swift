@@ -56,10 +56,11 @@ package struct GroupRecord: Hashable, Sendable {
     func hasRemoved(_ id: NodeID) -> Bool { id.generation <= generation && !members.contains { $0.id == id } }
 
     /// Whether a majority of the voters remains without the replica on `node` and without those that already leave.
-    func keepsMajority(without node: NodeID) -> Bool {
+    /// Only nodes that are available count.
+    func keepsMajority(without node: NodeID, isAvailable: (NodeID) -> Bool = { _ in true }) -> Bool {
         let voters = members.filter { $0.role == .voter }
         guard voters.contains(where: { $0.id.node == node }) else { return true }
-        return voters.count { $0.id.node != node && $0.goal != .absent } > voters.count / 2
+        return voters.count { $0.id.node != node && $0.goal != .absent && isAvailable($0.id.node) } > voters.count / 2
     }
 
     mutating func addLearner(on node: NodeID) {

@@ -22,6 +22,9 @@ final class NodeCounters: Sendable {
     let rowsLookedUp = Counter()
     let rowsMissed = Counter()
     let iterators = Counter()
+    let scrubbedBytes = Counter()
+    let scrubs = Counter()
+    let damagedTables = Monitor(0)
 
     init() {}
 
@@ -46,7 +49,10 @@ final class NodeCounters: Sendable {
             rowsWritten: rowsWritten.value,
             rowsLookedUp: rowsLookedUp.value,
             rowsMissed: rowsMissed.value,
-            iterators: iterators.value
+            iterators: iterators.value,
+            scrubbedBytes: scrubbedBytes.value,
+            scrubs: scrubs.value,
+            damagedTables: damagedTables.withLock { $0 }
         )
     }
 }

@@ -40,6 +40,12 @@ public struct NodeMetrics: Sendable, Hashable {
     public let rowsMissed: Int
     /// Iterators opened over the engine.
     public let iterators: Int
+    /// Bytes of tables that the scrubber has read back.
+    package let scrubbedBytes: Int
+    /// Passes in which the scrubber checked every table.
+    package let scrubs: Int
+    /// Damaged tables that the scrubber's current or last pass has found.
+    package let damagedTables: Int
 }
 
 /// A histogram of durations.

@@ -4,6 +4,7 @@ internal import KVStore
 /// conformance safe.
 final class LoopHolder: @unchecked Sendable {
     private(set) var loop: StoreLoop?
+    private var scrubber: Scrubber?
     /// Pending calls by number.
     private var pending: [UInt64: PendingCall] = [:]
     private var lastNumber: UInt64 = 0
@@ -13,7 +14,10 @@ final class LoopHolder: @unchecked Sendable {
         let cancel: () -> Void
     }
 
-    func attach(_ loop: StoreLoop) { self.loop = loop }
+    func attach(_ loop: StoreLoop, scrubber: Scrubber?) {
+        self.loop = loop
+        self.scrubber = scrubber
+    }
 
     /// Registers a pending call and returns its number. `cancel` runs if the loop stops before the call completes.
     func register(_ cancel: @escaping () -> Void) -> UInt64 {
@@ -25,8 +29,10 @@ final class LoopHolder: @unchecked Sendable {
     /// Removes a pending call. Returns false if it was already completed or cancelled.
     func complete(_ number: UInt64) -> Bool { pending.removeValue(forKey: number) != nil }
 
-    /// Releases the loop and cancels all pending calls.
+    /// Stops the scrubber, releases the loop and cancels all pending calls.
     func detach() {
+        scrubber?.stop()
+        scrubber = nil
         loop = nil
         let all = pending.sorted { $0.key < $1.key }
         pending = [:]

@@ -90,6 +90,9 @@ public final class Node: Sendable {
             if error.isEngineDamage, components.quarantine.begin() {
                 logger.critical("\(Self.repairHeadline)", metadata: ["why": "\(error)"])
                 terminate(Self.repairCode)
+            } else if error.isEngineDamage {
+                let advice = EngineQuarantine.adviceWithoutRebuild
+                logger.critical("stored data is damaged", metadata: ["why": "\(error)", "next": "\(advice)"])
             }
             throw .store(error)
         }
@@ -283,10 +286,19 @@ public final class Node: Sendable {
                 )
             }
             loop.onMembership = { take($0, terminate: terminate) }
-            holder.attach(loop)
+            holder.attach(loop, scrubber: startScrubber(for: loop))
             if loop.topology != nil || !loop.goneNodes.isEmpty { take(.topologyChanged, terminate: terminate) }
             logRecovery(loop, took: .nanoseconds(Int64(monotonicNanoseconds() - start)))
             return (loop.incarnation, loop.refusal)
+        }
+
+        /// Returns nil for custom storage, which has no tables.
+        private func startScrubber(for loop: StoreLoop) -> Scrubber? {
+            guard let engine = (loop.engine as? MeteredEngine)?.base as? RocksEngine else { return nil }
+            let responder = ScrubResponder(loop, on: thread, quarantine: quarantine, logger: logger)
+            return Scrubber(engine, pace: Scrubber.Pace(), counters: counters) { [thread] event in
+                thread.enqueue { responder.handle(event) }
+            }
         }
 
         private func take(_ event: MembershipEvent, terminate: @Sendable (Int32) -> Void) {
@@ -390,7 +402,8 @@ extension StoreError {
         let advice =
             switch self {
             case .log: "check the disk of the data directory, then start the node again: it recovers all durable data"
-            case .stateMachine, .engine(.corruption):
+            case _ where isEngineDamage: EngineQuarantine.adviceWithoutRebuild
+            case .stateMachine:
                 "check the disk, and start the node again. If it fails again, replace it, or restore a backup if it "
                     + "is the only node"
             case .engine: "check the disk and its free space, then start the node again: the log has everything"

@@ -8,6 +8,11 @@ struct EngineQuarantine: Sendable {
     /// The data directory.
     let directory: String
 
+    /// For the operator of a node whose damaged data the other nodes cannot rebuild.
+    static let adviceWithoutRebuild =
+        "check the disk, and keep the data directory and all backups. If this is the only node, restore a backup into "
+        + "an empty directory; otherwise replace the node. See 'Repair a damaged disk' in the manual"
+
     var path: String { "\(directory)/engine.damaged" }
 
     var exists: Bool { access(path, F_OK) == 0 }

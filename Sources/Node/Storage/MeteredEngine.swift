@@ -2,7 +2,7 @@ internal import KVStore
 
 /// Wraps an engine to count writes and lookups. Reads through snapshots are not counted.
 final class MeteredEngine: Engine {
-    private let base: any Engine
+    let base: any Engine
     private let counters: NodeCounters
 
     init(_ base: any Engine, _ counters: NodeCounters) {

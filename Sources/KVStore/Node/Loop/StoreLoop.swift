@@ -62,7 +62,7 @@ public final class StoreLoop {
     let handle = LoopHandle()
     let environment: Environment
     let options: StoreLoopOptions
-    let engine: any Engine
+    package let engine: any Engine
     let logDirectory: any DiskDirectory
     private let onFailure: (StoreError) -> Void
     let onNotice: (StoreNotice) -> Void
@@ -428,7 +428,7 @@ public final class StoreLoop {
         }
     }
 
-    func fail(_ error: StoreError) {
+    package func fail(_ error: StoreError) {
         guard state != .over else { return }
         state = .over
         onFailure(error)

@@ -1,0 +1,57 @@
+import FoundationEssentials
+import KVStore
+import Testing
+
+@testable import GalaNode
+
+@Suite("The scrubber")
+struct ScrubberTests {
+    private let directory = TemporaryDirectory()
+    private let counters = NodeCounters()
+    private let engine: RocksEngine
+
+    init() throws {
+        engine = try RocksEngine(RocksOptions(directory: "\(directory.path)/engine"))
+        var batch = WriteBatch()
+        batch.put([1], [2])
+        try engine.write(batch)
+        try engine.flush()
+    }
+
+    @Test("A later pass finds damage that the cache hides from readers", arguments: [false, true])
+    func laterPass(removesFile: Bool) async throws {
+        #expect(try engine.value(of: [1]) == [2])
+        let file = URL(filePath: try #require(engine.tables().last).path)
+        let (stream, continuation) = AsyncStream.makeStream(of: Scrubber.Event.self)
+        let scrubber = Scrubber(engine, pace: Scrubber.Pace(interval: .zero), counters: counters) { event in
+            continuation.yield(event)
+            guard event == .completed(damagedTables: 0), var content = try? Data(contentsOf: file) else { return }
+            content[0] ^= 1
+            try? removesFile ? FileManager.default.removeItem(at: file) : content.write(to: file)
+        }
+        defer { scrubber.stop() }
+
+        var events = stream.makeAsyncIterator()
+        #expect(await events.next() == .completed(damagedTables: 0))
+        guard case .damaged(file.path, _) = await events.next() else {
+            Issue.record("the damaged table was not reported")
+            return
+        }
+        #expect(await events.next() == .completed(damagedTables: 1))
+        #expect(counters.snapshot.damagedTables == 1)
+        #expect(counters.snapshot.scrubs >= 2)
+        #expect(try engine.value(of: [1]) == [2])
+    }
+
+    @Test("Stopping interrupts a pass, which reports nothing")
+    func stopping() throws {
+        let events = Monitor<[Scrubber.Event]>([])
+        let scrubber = Scrubber(engine, pace: Scrubber.Pace(bytesPerSecond: 1), counters: counters) { event in
+            events.withLock { $0.append(event) }
+        }
+        scrubber.stop()
+        #expect(events.withLock { $0 } == [])
+        #expect(counters.snapshot.scrubbedBytes > 0)
+        try engine.close()
+    }
+}
