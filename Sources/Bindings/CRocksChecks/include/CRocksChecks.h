@@ -1,6 +1,6 @@
 #pragma once
 
-// Detects damaged tables where RocksDB's C API cannot. See docs/decisions/0145.
+// Detects damaged tables where RocksDB's C API cannot. See docs/decisions/0146.
 
 #include <stdbool.h>
 #include <stddef.h>
