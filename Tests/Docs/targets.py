@@ -11,14 +11,18 @@ from pathlib import Path
 from sources import ROOT, DeclarationError, table
 
 
-def manifest() -> tuple[dict[str, str], dict[str, set[str]]]:
-    """Returns the folder of each product target, and the dependencies of all targets within the package."""
+def package(**environment: str) -> dict:
+    """Evaluates Package.swift, with further environment variables."""
     # A running build locks the default scratch directory.
     with tempfile.TemporaryDirectory() as scratch:
         command = [*shlex.split(os.environ.get("SWIFT", "swift")), "package", "--scratch-path", scratch, "dump-package"]
-        targets = json.loads(subprocess.check_output(command, cwd=ROOT))["targets"]
+        return json.loads(subprocess.check_output(command, cwd=ROOT, env=os.environ | environment))
+
+
+def manifest() -> tuple[dict[str, str], dict[str, set[str]]]:
+    """Returns the folder of each product target, and the dependencies of all targets within the package."""
     folders, dependencies = {}, {}
-    for target in targets:
+    for target in package()["targets"]:
         name = target["name"]
         local = [edge.get("byName") or edge.get("target") for edge in target["dependencies"]]
         dependencies[name] = {edge[0] for edge in local if edge}
