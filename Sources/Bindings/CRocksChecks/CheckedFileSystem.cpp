@@ -19,6 +19,13 @@ public:
     CheckedFile(std::unique_ptr<FSRandomAccessFile> file, TableFormat format)
         : FSRandomAccessFileOwnerWrapper(std::move(file)), format_(std::move(format)) {}
 
+    ~CheckedFile() override {
+        ReadMonitor *monitor = ReadMonitor::current();
+        if (!monitor || !monitor->isOpening(this)) return;
+        monitor->record(Status::Corruption("invalid table metadata in " + format_.path));
+        monitor->endOpening();
+    }
+
     IOStatus Read(uint64_t offset, size_t bytes, const IOOptions &options, Slice *result, char *scratch,
                   IODebugContext *debug) const override {
         IOStatus status = target()->Read(offset, bytes, options, result, scratch, debug);
@@ -27,8 +34,8 @@ public:
         }
         ReadMonitor *monitor = ReadMonitor::current();
         if (!monitor) return status;
-        // Once a table is open, each read of an iterator is exactly one block.
-        if (status.ok() && !monitor->isOpeningTable()) status = format_.verifyBlock(*result, offset);
+        // RocksDB verifies what it reads to open a table. After that, each read of an iterator is exactly one block.
+        if (status.ok() && !monitor->isOpening(this)) status = format_.verifyBlock(*result, offset);
         monitor->record(status);
         return status;
     }
@@ -57,7 +64,7 @@ public:
         if (status.ok()) status = target()->NewRandomAccessFile(path, options, result, debug);
         if (status.ok()) *result = std::make_unique<CheckedFile>(std::move(*result), std::move(format));
         if (ReadMonitor *monitor = ReadMonitor::current()) {
-            monitor->willOpenTable(path);
+            if (status.ok()) monitor->beginOpening(result->get());
             monitor->record(status);
         }
         return status;

@@ -9,6 +9,7 @@
 #include <rocksdb/c.h>
 #include <rocksdb/iterator.h>
 #include <rocksdb/options.h>
+#include <rocksdb/version.h>
 
 #include <memory>
 #include <utility>
@@ -72,7 +73,7 @@ private:
 
 /// RocksDB calls this table filter right after it has opened a table, or found it open.
 bool acceptOpenedTable(const TableProperties &) {
-    if (ReadMonitor *monitor = ReadMonitor::current()) monitor->didOpenTable();
+    if (ReadMonitor *monitor = ReadMonitor::current()) monitor->endOpening();
     return true;
 }
 
@@ -80,7 +81,11 @@ bool acceptOpenedTable(const TableProperties &) {
 }  // namespace gala
 
 rocksdb_iterator_t *gala_create_checked_iterator(rocksdb_t *database, rocksdb_readoptions_t *options) {
-    gala::unwrap<ReadOptions>(options).table_filter = gala::acceptOpenedTable;
+    ReadOptions &reads = gala::unwrap<ReadOptions>(options);
+    reads.table_filter = gala::acceptOpenedTable;
+    // The file system verifies each block, and withholds a bad one. RocksDB need not repeat that, provided that it
+    // ignores this option while it opens a table, as 7.8 is known to.
+    if (ROCKSDB_MAJOR == 7 && ROCKSDB_MINOR == 8) reads.verify_checksums = false;
     gala::ReadMonitor monitor;
     rocksdb_iterator_t *handle = nullptr;
     // This already opens the tables of level 0.

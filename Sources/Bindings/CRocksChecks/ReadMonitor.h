@@ -1,8 +1,6 @@
 #pragma once
 
-#include <rocksdb/status.h>
-
-#include <string>
+#include <rocksdb/file_system.h>
 
 namespace gala {
 
@@ -18,7 +16,6 @@ public:
         current_ = this;
         operation();
         current_ = nullptr;
-        failUnfinishedOpen();
     }
 
     const rocksdb::Status &status() const { return status_; }
@@ -27,25 +24,18 @@ public:
         if (status_.ok() && !status.ok()) status_ = status;
     }
 
-    /// RocksDB opens a table on first use, and may reject it for reasons that the file system cannot see. An open
-    /// therefore counts as failed unless `didOpenTable` follows.
-    void willOpenTable(const std::string &path) {
-        failUnfinishedOpen();
-        openingPath_ = path;
-    }
+    /// RocksDB opens a table on first use, and may reject it for reasons that the file system cannot see. It then closes
+    /// the file before `endOpening` is called.
+    void beginOpening(const rocksdb::FSRandomAccessFile *file) { openingFile_ = file; }
 
-    void didOpenTable() { openingPath_.clear(); }
+    void endOpening() { openingFile_ = nullptr; }
 
-    bool isOpeningTable() const { return !openingPath_.empty(); }
+    bool isOpening(const rocksdb::FSRandomAccessFile *file) const { return openingFile_ == file; }
 
 private:
-    void failUnfinishedOpen() {
-        if (isOpeningTable()) record(rocksdb::Status::Corruption("invalid table metadata in " + openingPath_));
-    }
-
     static inline thread_local ReadMonitor *current_ = nullptr;
     rocksdb::Status status_;
-    std::string openingPath_;
+    const rocksdb::FSRandomAccessFile *openingFile_ = nullptr;
 };
 
 }  // namespace gala

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import TestTier
 import Testing
 
 @testable import KVStore
@@ -19,7 +20,7 @@ struct RocksDamageTests {
 
     @Test(
         "Every reader gives the whole answer or an error",
-        arguments: LayeredTables.Deletions.allCases,
+        arguments: TestTier.choose(short: [.rangeTombstones], long: LayeredTables.Deletions.allCases),
         Moment.allCases
     )
     func readers(deletions: LayeredTables.Deletions, moment: Moment) throws {
@@ -27,7 +28,7 @@ struct RocksDamageTests {
         let expected = try intactResults(of: layout)
         try forEachDamage(of: layout) { damage, table, comment in
             if moment == .whileClosed { try damage.apply(to: table.path) }
-            guard let engine = try unlessCorrupt({ try RocksEngine(options) }) else { return }
+            guard let engine = try unlessCorrupt({ try RocksEngine(options(for: moment)) }) else { return }
             if moment == .whileOpen {
                 // Opens all tables, and caches no data block.
                 _ = try engine.reversedContents(rows)
@@ -43,14 +44,17 @@ struct RocksDamageTests {
         }
     }
 
-    @Test("A compaction keeps all rows, or fails and keeps its input", arguments: Moment.allCases)
+    @Test(
+        "A compaction keeps all rows, or fails and keeps its input",
+        arguments: TestTier.choose(short: [.whileOpen], long: Moment.allCases)
+    )
     func compactions(moment: Moment) throws {
         let layout = try LayeredTables(.rangeTombstones)
         try forEachDamage(of: layout) { damage, table, comment in
             let intact = try Data(contentsOf: URL(filePath: table.path))
             if moment == .whileClosed { try damage.apply(to: table.path) }
             try unlessCorrupt {
-                let database = try RocksDatabase(options, compactions: Pacer())
+                let database = try RocksDatabase(options(for: moment), compactions: Pacer())
                 if moment == .whileOpen {
                     let iterator = RocksIterator(database, snapshot: nil, range: rows, caching: .bypass)
                     for row in [0, 22, 59] { _ = try iterator.seek(atOrAfter: LayeredTables.key(row)) }
@@ -86,6 +90,13 @@ struct RocksDamageTests {
         #expect(try iterator.seekToFirst())
         #expect(throws: EngineError.self) { while try iterator.next() {} }
         #expect(throws: EngineError.self) { try iterator.seekToFirst() }
+    }
+
+    /// With few descriptors, tables are opened in the middle of a scan. With many, they stay open.
+    private func options(for moment: Moment) -> RocksOptions {
+        var options = options
+        if moment == .whileOpen { options.openFiles = 1_024 }
+        return options
     }
 
     private func intactResults(of layout: LayeredTables) throws -> [(TableReader, [AnyHashable])] {

@@ -23,7 +23,7 @@ void gala_options_set_checked_file_system(struct rocksdb_options_t *options);
 /// Like `rocksdb_create_iterator`, but the iterator fails for good as soon as one of its table reads has failed.
 ///
 /// The database must use the checked file system, without direct or mapped reads. `options` must not ask for readahead
-/// or asynchronous reads, and gets a table filter.
+/// or asynchronous reads. They are changed, and must not be used for anything else.
 struct rocksdb_iterator_t *gala_create_checked_iterator(struct rocksdb_t *database,
                                                         struct rocksdb_readoptions_t *options);
 

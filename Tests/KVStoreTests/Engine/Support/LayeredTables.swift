@@ -51,9 +51,10 @@ struct LayeredTables {
         let state = Pair(Self.keys.state, AppliedState(initial: Configuration(voters: [])).encoded)
         try ingest([state] + write(0..<20), into: engine)
         try ingest(write(40..<60) + [Pair(Self.keys.facts, try facts.encoded())], into: engine)
-        try flush(stride(from: 2, to: 24, by: 2), deleting: 9..<13, into: engine)
+        // The step after row 19 enters the next table in both sorted levels.
+        try flush(stride(from: 2, to: 18, by: 2), deleting: 20..<22, into: engine)
         try flush(stride(from: 36, to: 58, by: 2), deleting: 45..<49, into: engine)
-        try flush(stride(from: 5, to: 56, by: 5), deleting: 16..<19, into: engine)
+        try flush(stride(from: 3, to: 56, by: 5), deleting: 9..<13, into: engine)
         tables = try engine.tables().filter { !others.contains($0) }
         try engine.close()
     }
