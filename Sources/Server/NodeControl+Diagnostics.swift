@@ -13,8 +13,18 @@ extension RestoreInspector: NodeDiagnostics {
 
 extension NodeControl: NodeDiagnostics {
     func diagnostics() async -> [SetupCheck] {
-        CertificateChecks(configuration: configuration, now: Date()).all + [SystemTimeZones.check]
+        CertificateChecks(configuration: configuration, now: Date()).all + [SystemTimeZones.check, tableCheck]
             + (await connectionChecks())
+    }
+
+    private var tableCheck: SetupCheck {
+        let metrics = node.metrics
+        guard metrics.damagedTables == 0 else {
+            let finding = "node \(configuration.nodeID) has damaged tables"
+            return SetupCheck("tables", .failed, "\(finding): see its log, and \"Repair a damaged disk\" in the manual")
+        }
+        let detail = metrics.scrubs > 0 ? "all tables are intact" : "no damage so far; the first check has not finished"
+        return SetupCheck("tables", .ok, detail)
     }
 
     /// A node sends on its own connections and receives on its peers'. So a peer that nobody can reach is still heard,
