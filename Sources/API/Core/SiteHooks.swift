@@ -4,8 +4,10 @@ package import APIKit
 package protocol SiteHooks: Sendable {
     /// Whether the ledger holds test money. Does not wait for the store.
     var isTestMode: Bool { get async }
-    /// The problem kinds with which the site may refuse a change of a setting.
+    /// The problem kinds with which the site may refuse a new value of a setting.
     var settingProblems: [ProblemKind] { get }
+    /// Likewise for the removal of a stored value.
+    var resetProblems: [ProblemKind] { get }
 
     /// Checks the site's set-up or, if it is off, that the node can do without it.
     func setupChecks(hasSite: Bool) async -> [SetupCheck]

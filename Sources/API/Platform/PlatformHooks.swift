@@ -7,6 +7,7 @@ struct PlatformHooks: SiteHooks {
     var isTestMode: Bool { get async { await platform.payments.ledger.lastKnownMode == .test } }
 
     var settingProblems: [ProblemKind] { [.otherOrganizers, .payoutsOpen] }
+    var resetProblems: [ProblemKind] { [.payoutsOpen] }
 
     func upgradeWasFinalized() async {
         // If this fails, the first node that notices the new level does it.

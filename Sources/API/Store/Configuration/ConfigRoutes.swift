@@ -20,13 +20,13 @@ package struct ConfigRoutes: CoreRouteGroup {
 
     private let store: ConfigurationStore
     private let follower: ConfigurationFollower
-    private let siteProblems: [ProblemKind]
+    private let site: any SiteHooks
 
     init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
         store = platform.configuration
         follower = platform.configurationFollower
-        siteProblems = platform.siteHooks.settingProblems
+        site = platform.siteHooks
     }
 
     var routes: [Route] { ofAll + ofOne.map { $0.checkingFirst(Self.requireDynamic) } }
@@ -108,7 +108,7 @@ package struct ConfigRoutes: CoreRouteGroup {
                 texts: texts,
                 body: ConfigSchemas.Update.read,
                 reply: ConfigSchemas.tagged,
-                problems: [.upgradeNotFinished, Self.notDynamic] + siteProblems
+                problems: [.upgradeNotFinished, Self.notDynamic] + site.settingProblems
             ) { call in
                 let setting = try store.declaration(of: Self.name(in: call.context))
                 guard let value = SettingValue(call.body.value) else {
@@ -125,7 +125,7 @@ package struct ConfigRoutes: CoreRouteGroup {
                 hasVersion: true,
                 texts: texts,
                 reply: .nothing,
-                problems: [.upgradeNotFinished, Self.notDynamic, .payoutsOpen]
+                problems: [.upgradeNotFinished, Self.notDynamic] + site.resetProblems
             ) { call in
                 let author = ConfigurationAuthor(call.context.optionalUser)
                 _ = try await store.set(Self.name(in: call.context), to: nil, ifTag: call.version, by: author)
