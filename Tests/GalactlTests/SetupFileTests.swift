@@ -16,7 +16,7 @@ import Testing
             Installation(root: root) { [self] command in
                 commands.append(command)
                 if fails(command) { return (false, "refused") }
-                return ["install", "mv", "rm"].contains(command[0]) ? Installation.execute(command) : (true, "")
+                return ["cp", "install", "mv", "rm"].contains(command[0]) ? Installation.execute(command) : (true, "")
             }
         }
 
@@ -102,9 +102,28 @@ import Testing
         }
         #expect(
             try machine.installation.text("/etc/caddy/Caddyfile")
-                == "blog.example {\n}\nimport /etc/caddy/gala.d/*.caddy\n"
+                == "{\n\timport /etc/caddy/gala.d/*.options\n}\n\nblog.example {\n}\nimport /etc/caddy/gala.d/*.caddy\n"
         )
         #expect(machine.commands.count { $0 == ["systemctl", "restart", "caddy"] } == 2)
+    }
+
+    @Test func caddyKeepsTheOperatorsGlobalOptions() {
+        let added = Caddy.addingGlobalOption("import x", to: "# Ours\n\n{ # all sites\n\tadmin off\n}\n")
+        #expect(added == "# Ours\n\n{ # all sites\n\timport x\n\tadmin off\n}\n")
+        #expect(Caddy.addingGlobalOption("import x", to: added) == added)
+    }
+
+    @Test(arguments: [true, false]) func anUpdateIsKeptOnlyIfCaddyStarts(starts: Bool) throws {
+        let machine = try Machine()
+        let (installation, files) = (machine.installation, ["/etc/caddy/Caddyfile", "/etc/caddy/gala.d/site.caddy"])
+        for folder in ["/usr/bin", "/etc/caddy/gala.d"] { try installation.createFolder(folder) }
+        for path in files + ["/usr/bin/caddy"] { try installation.write("# old", to: path, mode: 0o640) }
+        try installation.changeState { $0.published = .init(url: "https://a.example", hasLocalCertificate: false) }
+        machine.fails = { !starts && $0.contains("restart") }
+        let update = Result { try Caddy(installation: installation).update() }
+        if starts { try update.get() } else { #expect(throws: Failure.self) { try update.get() } }
+        for path in files { #expect(try (installation.text(path) != "# old") == starts) }
+        #expect(Installation.execute(["stat", "--format=%a", machine.root + files[0]]).output == "640")
     }
 
     @Test(arguments: [true, false]) func eachMachineUsesAndTrustsOnlyThePresentMembers(hasTLS: Bool) throws {

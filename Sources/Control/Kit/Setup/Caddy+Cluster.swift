@@ -16,8 +16,6 @@ extension Caddy {
             let upstreams = nodes.map(\.description).joined(separator: " ")
             return block("reverse_proxy \(matcher) \(upstreams)", options + check + common)
         }
-        // A failed connection closes the request's body. The placeholder replaces it with a copy that stays open.
-        let keepBody = ["@small header_regexp Content-Length ^[0-9]{1,5}$", "vars @small body {http.request.body}"]
         let ready = ["lb_policy first", "lb_retries \(nodes.count)", "fail_duration 2s"]
         // During an election, or with full disks, no node is ready. Each one still holds a request or answers it.
         let running = ["lb_policy round_robin", "lb_try_duration 10s"]

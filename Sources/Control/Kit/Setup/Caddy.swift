@@ -11,10 +11,15 @@ struct Caddy {
     private static let mainFile = "/etc/caddy/Caddyfile"
     private static let folder = "/etc/caddy/gala.d"
     private static let siteFile = folder + "/site.caddy"
+    private static let optionsFile = folder + "/log.options"
     private static let nodeAuthority = folder + "/ca.pem"
     /// A pattern, so that Caddy still starts after Gala has been purged.
     private static let importLine = "import \(folder)/*.caddy"
+    private static let optionsImportLine = "import \(folder)/*.options"
     private static let notice = "# Written by `galactl setup`, which replaces any changes.\n"
+    private static let hasSmallBody = "header_regexp Content-Length ^[0-9]{1,5}$"
+    /// A failed connection closes the request's body. The placeholder replaces it with a copy that stays open.
+    static let keepBody = ["@small \(hasSmallBody)", "vars @small body {http.request.body}"]
 
     let installation: Installation
 
@@ -40,23 +45,58 @@ struct Caddy {
         for each in [site, probe?.site.host == site?.host ? nil : probe?.site] where !machines.others.isEmpty {
             if let each { lines += Self.challengeRelay(of: each, to: machines.others) }
         }
-        let text = Self.notice + lines.map { $0 + "\n" }.joined()
         if site != nil { try installRestartRule() }
-        let main = try installation.text(Self.mainFile) ?? ""
-        let isImported = main.split(separator: "\n").contains { $0.trimmed == Self.importLine }
-        let isCurrent = try isImported && installation.text(Self.siteFile) == text
-        if isCurrent, isRunning { return }
-        try installation.write(text, to: Self.siteFile, mode: 0o644)
-        // Appending keeps the owner and the mode of a file that may hold secrets.
-        if !isImported { try installation.append("\n\(Self.importLine)\n", to: Self.mainFile) }
-        // Another proxy may have taken the ports of a stopped Caddy.
-        if site != nil || probe != nil || isRunning { try installation.restart("caddy") }
+        let files = [
+            Self.siteFile: Self.text(lines), Self.optionsFile: Self.text(site == nil ? [] : Self.logOptions),
+            Self.mainFile: Self.addingImports(to: try installation.text(Self.mainFile) ?? ""),
+        ]
+        try install(files, hasSites: !lines.isEmpty)
+    }
+
+    /// Gives the published site this release's configuration. It starts no Caddy that the operator has stopped.
+    func update() throws {
+        guard let site = try installation.state().published, isInstalled else { return }
+        guard isRunning else { throw Failure.failed("Caddy is not running. Run: sudo systemctl start caddy") }
+        try serve(site)
     }
 
     /// Serves a site, or ends the one that was served, and records this for the next run.
     func publish(_ site: Site?) throws {
         if try (site ?? installation.state().published) != nil, isInstalled { try serve(site) }
         try installation.changeState { $0.published = site }
+    }
+
+    private static func text(_ lines: [String]) -> String { notice + lines.map { $0 + "\n" }.joined() }
+
+    private static func addingImports(to caddyfile: String) -> String {
+        let isImported = caddyfile.split(whereSeparator: \.isNewline).contains { $0.trimmed == importLine }
+        return addingGlobalOption(optionsImportLine, to: isImported ? caddyfile : caddyfile + "\n\(importLine)\n")
+    }
+
+    /// A running Caddy gets its previous files back if it does not start with the new ones.
+    private func install(_ files: [String: String], hasSites: Bool) throws {
+        let wasRunning = isRunning
+        var previous: [String: String] = [:]
+        // Caddy refuses to import an empty file.
+        for path in files.keys { previous[path] = try installation.text(path) ?? Self.notice }
+        if previous == files, wasRunning { return }
+        try write(files)
+        // Another proxy may have taken the ports of a stopped Caddy.
+        guard hasSites || wasRunning else { return }
+        do {
+            try installation.restart("caddy")
+        } catch  where wasRunning {
+            try write(previous)
+            try installation.restart("caddy")
+            throw error
+        }
+    }
+
+    private func write(_ files: [String: String]) throws {
+        for (path, text) in files where path != Self.mainFile { try installation.write(text, to: path, mode: 0o644) }
+        guard let main = files[Self.mainFile], try main != installation.text(Self.mainFile) else { return }
+        // The operator's file may hold secrets.
+        try installation.writeKeepingPermissions(main, to: Self.mainFile)
     }
 
     /// Debian's unit does not restart Caddy.
@@ -88,6 +128,8 @@ struct Caddy {
     private func proxy(_ machines: Machines) throws -> [String] {
         // Nodes close idle connections after 60 seconds.
         var transport = ["keepalive 50s", "keepalive_idle_conns_per_host 32"]
+        // Otherwise Caddy asks for gzip itself and unpacks it, and the response loses its Content-Length.
+        transport.append("compression off")
         let settings = machines.settings
         if settings["http", "certificate"] != nil {
             guard let name = machines.ownHost,
@@ -103,7 +145,17 @@ struct Caddy {
         // Caddy replaces a client's X-Forwarded-For, but would pass on its Forwarded.
         let common = ["header_up -Forwarded"] + Self.block("transport http", transport)
         guard machines.others.isEmpty else { return Self.failover(between: machines.nodes, common) }
-        return Self.block("reverse_proxy \(Self.upstream(settings))", ["lb_try_duration 10s"] + common)
+        return Self.waitingProxy(to: Self.upstream(settings), common)
+    }
+
+    /// Holds requests while the only node restarts.
+    private static func waitingProxy(to node: HostAndPort, _ common: [String]) -> [String] {
+        let options = ["lb_try_duration 10s"] + common
+        // A body that is too large to copy stays unread until a request without it has reached the node.
+        let large = block("@large", ["method POST PUT PATCH", "not \(hasSmallBody)"])
+        let probe = ["method GET", "rewrite /livez?"] + block("handle_response", ["vars reached true"])
+        let proxies = block("reverse_proxy @large \(node)", probe + options) + block("reverse_proxy \(node)", options)
+        return keepBody + large + block("route", proxies)
     }
 
     static func block(_ head: String, _ lines: [String]) -> [String] { [head + " {"] + lines.map { "\t" + $0 } + ["}"] }

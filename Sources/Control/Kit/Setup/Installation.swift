@@ -59,10 +59,15 @@ struct Installation {
         try write(String(decoding: try encoder.encode(value), as: UTF8.self) + "\n", to: path, mode: mode)
     }
 
-    func append(_ text: String, to path: String) throws {
-        guard let file = fopen(root + path, "a") else { throw Failure.failed("\(path) cannot be opened") }
-        let isWritten = fputs(text, file) >= 0
-        guard fclose(file) == 0, isWritten else { throw Failure.failed("\(path) cannot be written") }
+    /// Replaces a file atomically, or the target of a symbolic link, and keeps its owner, mode and access control list.
+    func writeKeepingPermissions(_ text: String, to path: String) throws {
+        guard exists(path) else { return try write(text, to: path, mode: 0o644) }
+        let file = URL(filePath: root + path).resolvingSymlinksInPath().path
+        let draft = file + ".gala-new"
+        try PrivateFile.write(text, to: draft)
+        defer { unlink(draft) }
+        try run("cp", "--attributes-only", "--preserve=mode,ownership", file, draft)
+        guard rename(draft, file) == 0 else { throw Failure.failed("\(path) cannot be written") }
     }
 
     func createFolder(_ path: String, mode: String = "700") throws { try run("install", "-d", "-m", mode, root + path) }

@@ -29,6 +29,8 @@ struct Setup: AsyncParsableCommand {
     @OptionGroup(title: "Backups") var backups: BackupStep
     @Option(help: ArgumentHelp("Only apply the file that the set-up has written on another node.", valueName: "file"))
     var from: String?
+    @Flag(help: "Only rewrite Caddy's configuration from the saved answers. An upgrade of the package does this.")
+    var updateProxy = false
     @Flag(help: "Ask nothing, as without a terminal: use the options and the saved answers.")
     var noInput = false
 
@@ -37,6 +39,7 @@ struct Setup: AsyncParsableCommand {
         let installation = Installation()
         _ = try installation.settings()
         try installation.lock()
+        if updateProxy { return try Caddy(installation: installation).update() }
         if let from {
             guard let shared: SharedSettings = try installation.read(from) else {
                 throw Failure.usage("--from must name a file that exists")
