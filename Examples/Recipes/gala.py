@@ -61,7 +61,8 @@ class Namespace:
                     content = response.read()
                 if response.status < 300:
                     return json.loads(content or "null")
-                if response.status < 500 and response.status != 429:
+                # A proxy's error says nothing about the outcome.
+                if response.status < 500 and response.status != 429 and b'"urn:gala:problem:' in content:
                     raise Refused(json.loads(content))
                 failure = f"{response.status} {content.decode(errors='replace')}"
             except (OSError, http.client.HTTPException) as error:

@@ -56,6 +56,7 @@ extension ClientError {
             let detail: String
         }
 
+        let type: String
         let code: String
         let status: Int?
         let title: String?
@@ -63,9 +64,13 @@ extension ClientError {
         let errors: [FieldError]?
     }
 
+    /// The code is ``Code/invalidResponse`` unless the body is one of Gala's problems.
+    ///
     /// - Parameter status: Nil for an error inside a stream.
     package init(problem body: [UInt8], status: Int?) {
-        guard let problem = try? JSONDecoder().decode(Problem.self, from: Data(body)) else {
+        guard let problem = try? JSONDecoder().decode(Problem.self, from: Data(body)),
+            problem.type.hasPrefix("urn:gala:problem:")
+        else {
             self.init(.invalidResponse, "status \(status ?? 200)", status: status)
             return
         }
@@ -80,6 +85,9 @@ extension ClientError {
 
     /// Whether another node, or a later attempt, may succeed.
     var isTransient: Bool { code == .unavailable || status.map { $0 >= 500 || $0 == 408 || $0 == 429 } ?? false }
+
+    /// Whether a node has said that the attempt had no effect. A proxy can send any status after it has delivered a request.
+    var isRefusal: Bool { code != .invalidResponse && status.map { $0 < 500 || $0 == 503 } ?? false }
 
     /// Whether the service has recorded it as the transaction's outcome, so that no earlier attempt can commit.
     var isRecorded: Bool {

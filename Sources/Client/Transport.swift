@@ -133,10 +133,9 @@ package final class Transport: Sendable {
             let failure: ClientError
             do {
                 return try await read(attempt(request, at: endpoints[node]), node, sentAt)
-            } catch let error as ClientError where !error.isTransient {
-                throw mayHaveEffect && !error.isRecorded ? Self.unknown(error) : error
             } catch let error as ClientError {
-                if request.isWrite, ![408, 429, 503].contains(error.status) { mayHaveEffect = true }
+                if request.isWrite, !error.isRefusal { mayHaveEffect = true }
+                guard error.isTransient else { throw mayHaveEffect && !error.isRecorded ? Self.unknown(error) : error }
                 (failure, refusal) = (error, error)
             } catch {
                 try Task.checkCancellation()

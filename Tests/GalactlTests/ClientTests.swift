@@ -7,7 +7,7 @@ import Testing
     private static let root = "/v1/namespaces/shop"
 
     private static func problem(_ status: Int, _ code: String) -> (status: Int, body: String) {
-        (status, #"{"code": "\#(code)", "status": \#(status), "title": "No."}"#)
+        (status, #"{"type": "urn:gala:problem:\#(code)", "code": "\#(code)", "status": \#(status), "title": "No."}"#)
     }
 
     /// Runs `body` with a client of scripted nodes. It tries each of them once.

@@ -16,7 +16,7 @@ import Testing
             case "GET /v1/config/effects", "PUT /v1/config/effects": (200, Self.held)
             case "POST /v1/jobs/1-2-3-4/replay": (204, "")
             case _ where request.hasPrefix("GET /v1/jobs?") && request.contains("status=dead"): (200, Self.dead)
-            default: (404, #"{"code": "not-found", "title": "No."}"#)
+            default: (404, #"{"type": "urn:gala:problem:not-found", "code": "not-found", "title": "No."}"#)
             }
         }
         defer { node.end() }

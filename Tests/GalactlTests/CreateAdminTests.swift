@@ -12,7 +12,9 @@ import Testing
     private static let donor = user(#""donor""#)
     private static let admin = user(#""donor", "admin""#)
 
-    private static func problem(_ code: String) -> String { #"{"code": "\#(code)", "title": "No."}"# }
+    private static func problem(_ code: String) -> String {
+        #"{"type": "urn:gala:problem:\#(code)", "code": "\#(code)", "title": "No."}"#
+    }
 
     /// Runs the command against a scripted node. Returns the result and the node's requests.
     private func make(

@@ -11,7 +11,8 @@ import Testing
         let isSet = Atomic(false)
     }
 
-    private static let problem = #"{"code": "unauthenticated", "title": "No."}"#
+    private static let problem =
+        #"{"type": "urn:gala:problem:unauthenticated", "code": "unauthenticated", "title": "No."}"#
 
     private func credentials(_ text: String) throws -> Credentials {
         try JSONDecoder().decode(Credentials.self, from: Data(text.utf8))

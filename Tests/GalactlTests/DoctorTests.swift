@@ -4,6 +4,8 @@ import Testing
 @testable import GalactlKit
 
 @Suite struct DoctorTests {
+    private static let notFound = (404, #"{"type": "urn:gala:problem:not-found", "code": "not-found"}"#)
+
     private static let cluster = """
         {"cluster": "c", "answeredBy": "1", "partitions": [], "nodes": [{"id": "1", "address": "a", "state": "up"},
          {"id": "2", "address": "b", "state": "up"}, {"id": "3", "address": "c", "state": "gone"}]}
@@ -15,7 +17,7 @@ import Testing
             switch request {
             case "GET /v1/cluster": (200, Self.cluster)
             case "GET /v1/cluster/diagnostics": diagnostics
-            case "GET /v1/cluster/checks": (404, "")
+            case "GET /v1/cluster/checks": Self.notFound
             default: (200, "")
             }
         }
@@ -40,6 +42,6 @@ import Testing
     }
 
     @Test func aNodeOfAnEarlierReleaseDoesNotFail() async throws {
-        #expect(try await findings(diagnostics: (404, "")) == ["warn node 2: its certificates"])
+        #expect(try await findings(diagnostics: Self.notFound) == ["warn node 2: its certificates"])
     }
 }

@@ -161,7 +161,8 @@ import Testing
     }
 
     @Test func aProblemIsReportedWithItsDetail() {
-        let body = #"{"code": "username-taken", "title": "The user name is taken.", "detail": "Somebody has it."}"#
+        let body =
+            #"{"type": "urn:gala:problem:username-taken", "code": "username-taken", "title": "The user name is taken.", "detail": "Somebody has it."}"#
         let response = ClusterConnection.Response(endpoint: "a", status: 409, headers: [:], body: Array(body.utf8))
         #expect(
             ClusterConnection.problem(response) == "username-taken: The user name is taken. Somebody has it."
@@ -169,7 +170,8 @@ import Testing
     }
 
     @Test func deniedClusterAccessIsReported() {
-        let body = #"{"code": "unauthenticated", "title": "A token is needed."}"#
+        let body =
+            #"{"type": "urn:gala:problem:unauthenticated", "code": "unauthenticated", "title": "A token is needed."}"#
         let response = ClusterConnection.Response(endpoint: "a", status: 401, headers: [:], body: Array(body.utf8))
         let failure = #expect(throws: Failure.self) { try ClusterView(response) }
         #expect(failure?.description == "a: unauthenticated: A token is needed.")

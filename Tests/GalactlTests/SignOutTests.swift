@@ -7,7 +7,7 @@ import Testing
 @Suite(.timeLimit(.minutes(1))) struct SignOutTests {
     private static let user =
         #"{"id": "7", "username": "amelie", "name": "A", "email": "a@b.c", "roles": ["donor"], "createdAt": "x"}"#
-    private static let problem = #"{"code": "not-found", "title": "No."}"#
+    private static let problem = #"{"type": "urn:gala:problem:not-found", "code": "not-found", "title": "No."}"#
     private static let answers: [String: (status: Int, body: String)] = [
         "GET /v1/users?username=amelie": (200, #"{"items": [\#(user)], "nextCursor": null}"#),
         "GET /v1/users?username=berta": (200, #"{"items": [], "nextCursor": null}"#),

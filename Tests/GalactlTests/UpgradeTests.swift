@@ -66,7 +66,8 @@ struct UpgradeTests {
     }
 
     @Test func aRejectionIsReportedImmediately() async throws {
-        let refusal = #"{"code":"refused","title":"No.","detail":"node 3 is down: start it"}"#
+        let refusal =
+            #"{"type":"urn:gala:problem:refused","code":"refused","title":"No.","detail":"node 3 is down: start it"}"#
         let node = try ScriptedNode { $0.hasPrefix("GET") ? (200, Self.ready) : (409, refusal) }
         let failure = await #expect(throws: Failure.self) { try await finalize(node) }
         #expect(failure?.exitCode == 1)

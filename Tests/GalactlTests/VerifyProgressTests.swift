@@ -61,7 +61,7 @@ import Testing
 
     @Test func theNextNodeTakesOverFromOneThatStops() async throws {
         func problem(_ status: Int) -> (type: String, body: String) {
-            let line = #"{"problem":{"title":"No.","status":\#(status),"code":"no"}}"#
+            let line = #"{"problem":{"title":"No.","status":\#(status),"type":"urn:gala:problem:no","code":"no"}}"#
             return (ProgressStream.mediaType, Self.begun + line + "\n")
         }
         let sound = (type: ProgressStream.mediaType, body: Self.finished)

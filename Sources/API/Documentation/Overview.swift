@@ -49,11 +49,11 @@ enum Overview {
         Section(
             title: "Errors and retries",
             text: """
-                A 4xx or 503 means that the request had no effect and never will. The exception is \
+                A 4xx or 503 problem means that the request had no effect and never will. The exception is \
                 `request-in-flight`: an earlier attempt is still being processed. After a 503, retry after \
                 `Retry-After` seconds. A 504 `outcome-unknown` means that the request may have taken effect, or may \
                 do so later: retry with the same `Idempotency-Key`, or check `Location`. Treat a dropped connection \
-                like a 504.
+                like a 504, and also any error whose `type` does not begin with `urn:gala:problem:`, such as a proxy's 503.
                 """
         ),
         Section(

@@ -198,6 +198,8 @@ final class BackupClient: FollowedCluster {
                     failure = .failed("\(endpoint): \(ClusterConnection.problem(response))")
                     if let final = Self.finalError(response, failure) { throw final }
                 } catch  where !(error is Failure || error is SnapshotExpired) {
+                    // A proxy has responded, so its node may be restarting.
+                    if error is UnrecognizedResponse { current.withLock { $0 = $0 ?? index } }
                     failure = .unreachable("\(endpoint): \(ClusterConnection.text(error))")
                 }
             }

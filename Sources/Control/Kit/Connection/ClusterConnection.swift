@@ -7,8 +7,8 @@ import NIOSSL
 
 /// An HTTP client that fails over between nodes.
 ///
-/// The next node is tried if one is unreachable or returns 503. A write whose connection broke is not retried, because
-/// its outcome is unknown.
+/// The next node is tried if one is unreachable or returns 503. A write is not retried after a broken connection or an
+/// ``UnrecognizedResponse``, because its outcome is unknown.
 struct ClusterConnection {
     struct Response {
         let endpoint: String
@@ -91,6 +91,8 @@ struct ClusterConnection {
     }
 
     /// Sends a request to one node and returns its response, whatever the status.
+    ///
+    /// - Throws: A transport error, or ``UnrecognizedResponse``.
     func request(
         _ endpoint: String,
         _ method: HTTPMethod,
@@ -128,12 +130,14 @@ struct ClusterConnection {
             return Response(endpoint: endpoint, status: status, headers: httpResponse.headers, body: body)
         }
         let collected = try await httpResponse.body.collect(upTo: Self.bodyBytesLimit)
-        return Response(
+        let response = Response(
             endpoint: endpoint,
             status: Int(httpResponse.status.code),
             headers: httpResponse.headers,
             body: Array(collected.readableBytesView)
         )
+        if let error = UnrecognizedResponse(response, path: path) { throw error }
+        return response
     }
 
     /// Describes a transport error.

@@ -52,6 +52,8 @@ async function send() {
 async function submit(fields) {
   try {
     const response = await fetch(form.action, { method: "POST", body: fields, signal: AbortSignal.timeout(15000) });
+    // Without this header, the response is a proxy's.
+    if (!response.headers.has("X-Request-Id")) return null;
     if ([202, 429].includes(response.status) || response.status >= 500) return null;
     return new DOMParser().parseFromString(await response.text(), "text/html");
   } catch { return null; }

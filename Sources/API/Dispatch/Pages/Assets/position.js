@@ -62,6 +62,8 @@ if (sharing) {
     try {
       const response = await send(sharing.dataset.token, fields);
       if (response.ok) show(sharing, typed ? "typed" : "sent");
+      // A proxy's error has no request id.
+      else if (response.status >= 400 && !response.headers.has("X-Request-Id")) show(sharing, "offline");
       else if (response.status === 429) delay = RETRY;
       else if (response.status === 422 && typed) sessionStorage.removeItem("typedPosition");
       else show(sharing, response.type === "opaqueredirect" || response.status === 403 ? "signed-out" : "offline");

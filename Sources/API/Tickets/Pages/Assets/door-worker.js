@@ -15,13 +15,16 @@ addEventListener("fetch", event => {
 
 async function load(request) {
   const cache = await caches.open(kept);
+  const cached = () => cache.match(request, { ignoreSearch: request.mode === "navigate" });
   try {
     const answer = await fetch(request);
     // A redirect means that the user is signed out; do not cache the sign-in page.
     if (answer.ok && !answer.redirected) await cache.put(request, answer.clone());
+    // Behind a proxy, an outage is an error response, which has no request id.
+    if (answer.status >= 400 && !answer.headers.has("X-Request-Id")) return await cached() ?? answer;
     return answer;
   } catch (error) {
-    const found = await cache.match(request, { ignoreSearch: request.mode === "navigate" });
+    const found = await cached();
     if (found) return found;
     throw error;
   }

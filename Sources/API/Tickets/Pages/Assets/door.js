@@ -25,8 +25,9 @@ async function ask(path, fields, patience) {
     method: fields ? "POST" : "GET", body: fields && new URLSearchParams({ ...fields, token }),
     signal: AbortSignal.timeout(patience), cache: "no-store", redirect: "manual",
   });
-  // A retry would not help: the user is signed out or has lost access.
-  if (answer.type === "opaqueredirect" || [401, 403, 404].includes(answer.status)) throw new SignedOut();
+  // A retry would not help: the user is signed out or has lost access. A proxy's error has no request id.
+  const isRefused = [401, 403, 404].includes(answer.status) && answer.headers.has("X-Request-Id");
+  if (answer.type === "opaqueredirect" || isRefused) throw new SignedOut();
   if (!answer.ok) throw new Error(String(answer.status));
   return answer.json();
 }

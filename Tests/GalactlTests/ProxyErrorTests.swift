@@ -1,0 +1,40 @@
+import GalaClient
+import NIOHTTP1
+import Testing
+
+@testable import GalactlKit
+
+/// A proxy can respond with any status, whether or not it has delivered the request.
+@Suite struct ProxyErrorTests {
+    private static let responses = [
+        (503, ""), (503, #"{"type": "about:blank", "code": "overloaded"}"#), (408, "stream timeout"), (429, ""),
+        (404, #"{"code": "not-found"}"#), (308, ""),
+    ]
+
+    @Test(arguments: responses) func theClientDrawsNoConclusion(status: Int, body: String) async throws {
+        let proxy = try ScriptedNode { _ in (status, body) }
+        defer { proxy.end() }
+        var options = KeyValueClient.Options()
+        (options.requestTimeout, options.retryTimeout) = (.seconds(60), .zero)
+        let client = try KeyValueClient(endpoints: [proxy.endpoint], namespace: "shop", apiKey: "k", options: options)
+        let error = await #expect(throws: ClientError.self) { try await client.put("a", "b") }
+        #expect(error?.code == .outcomeUnknown)
+        await #expect(throws: ClientError.self) { try await client.get("a") }
+    }
+
+    @Test func aProxysSizeLimitIsFinal() {
+        let response = ClusterConnection.Response(endpoint: "", status: 413, headers: [:], body: [])
+        #expect(UnrecognizedResponse(response, path: "/v1/inbound") == nil)
+    }
+
+    @Test(arguments: responses) func galactlRepeatsOnlyReads(status: Int, body: String) async throws {
+        let nodes = [try ScriptedNode { _ in (status, body) }, try ScriptedNode { _ in (200, "{}") }]
+        defer { for node in nodes { node.end() } }
+        let cluster = ClusterConnection(endpoints: nodes.map(\.endpoint), token: nil, timeoutSeconds: 60)
+        let failure = await #expect(throws: Failure.self) { try await cluster.request(.POST, "/v1/users") }
+        #expect(failure?.description.hasSuffix("the outcome is unknown") == true)
+        _ = try? await cluster.request(.GET, "/v1/users")
+        #expect(nodes[1].received == ["GET /v1/users"])
+        await cluster.close()
+    }
+}
