@@ -198,7 +198,9 @@ public struct Reservation: Record, Hashable {
     var holdEnds: Instant { status == .processing ? paymentEnds ?? expires : expires }
 
     /// The number of places per ticket type, excluding refunded ones.
-    var ownedPlaces: [TicketTypeID: Int64] {
+    var ownedPlaces: [TicketTypeID: Int64] { placesLeft(after: refunds) }
+
+    func placesLeft(after refunds: [Refund]) -> [TicketTypeID: Int64] {
         guard !refunds.isEmpty else { return placesByType }
         let gone = Set(refunds.flatMap(\.tickets))
         return zip(tickets, typesOfPlaces).reduce(into: [:]) { if !gone.contains($1.0) { $0[$1.1, default: 0] += 1 } }

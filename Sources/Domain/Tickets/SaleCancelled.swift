@@ -79,7 +79,9 @@ extension TicketContext {
             at: reservation.tickets.map { TicketKeys.ticket($0, of: reservation.event) }
         )
         // The payment is disputed. This job is scheduled again when the dispute ends.
-        if tickets.contains(where: { $0.record.status == .suspended }) { return { _ in } }
+        if tickets.contains(where: { $0.record.status == .suspended }) {
+            return { txn in try reservation.scheduleReceipt(at: run.now, in: txn) }
+        }
         let payment = try await chargedBackPayment(of: reservation, run.snapshot)
         var chargedBack: Int64 = 0
         if let payment { chargedBack = try await run.snapshot.unrefundedChargeback(of: payment) }

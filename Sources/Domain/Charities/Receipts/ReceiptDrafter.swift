@@ -130,9 +130,9 @@ struct ReceiptDrafter {
         }
         let days = sale.offlinePayments.filter { !$0.isVoid }.map(\.date)
         guard let date = paidAt.map(zone.date(at:)) ?? days.max() else { return withdrawal }
-        let facts = reservation.taxFacts(
+        let facts = sale.taxFacts(
             buyer: try await snapshot.buyerName(of: reservation),
-            typeNames: try await snapshot.ticketTypes(reservation.valuedPlaces.map(\.type), of: event.id)
+            typeNames: try await snapshot.ticketTypes(sale.valuedPlaces.map(\.type), of: event.id)
                 .map(\.details.name),
             paidOn: date
         )
@@ -148,7 +148,12 @@ struct ReceiptDrafter {
         var draft = draft(.tickets, reservation.id.rawValue, to: ReceiptRecipient(of: facts), [line], isOld: false)
         (draft.paidAt, draft.payer) = (paidAt, reservation.isKeptByStaff ? nil : reservation.holder)
         if reservation.charge != reservation.total { draft.charge = reservation.charge.amount }
-        return RegisterTarget(draft)
+        var target = RegisterTarget(draft)
+        // No document certifies money that is to be returned.
+        if sale.keepsMoney, reservation.isDueBack(at: event) {
+            (target.isWithdrawn, target.issuesFirst) = (true, false)
+        }
+        return target
     }
 
     private func reader(of ids: [EventID]) async throws -> GiftReader {

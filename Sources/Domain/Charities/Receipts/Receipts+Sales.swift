@@ -7,7 +7,8 @@ package import DomainTickets
 package import KVStore
 
 extension Receipts {
-    /// Returns the receipt of a sale, or nil unless it is paid in full.
+    /// Returns the receipt of a sale, or nil unless it is paid in full. While its money is due back, returns the
+    /// cancelled copy, which has no number if none was issued.
     ///
     /// - Parameter snapshot: The one that the reservation was read from, or a later one.
     package func receipt(of reservation: Reservation, in snapshot: Snapshot) async throws -> Receipt? {
@@ -15,8 +16,9 @@ extension Receipts {
         let snapshot = snapshot.remembering()
         guard let current = try await snapshot.reservation(reservation.id, of: reservation.holder),
             let (organization, targets) = try await snapshot.registerTargets(for: [current]).first,
-            let draft = targets[0].draft
+            var draft = targets[0].draft
         else { return nil }
+        if targets[0].isWithdrawn { (draft.cancelledAt, draft.isCertifiable) = (snapshot.timestamp.instant, false) }
         return try await register(targets[0], of: organization, snapshot) ?? draft
     }
 }

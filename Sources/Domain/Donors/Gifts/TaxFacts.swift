@@ -100,18 +100,18 @@ extension ReceivedGift {
     }
 }
 
-extension Reservation {
+extension Sale {
     /// - Parameters:
     ///   - buyer: Nil if they are erased.
     ///   - typeNames: One for each of `valuedPlaces`.
     package func taxFacts(buyer: String?, typeNames: [String], paidOn: CalendarDate) -> TaxFacts {
-        let places = valuedPlaces
+        let (places, company, billing) = (valuedPlaces, reservation.company, reservation.billing)
         return TaxFacts(
             payer: .init(name: buyer.map { company ?? $0 }, address: billing?.address, isCompany: company != nil),
             terms: TaxTerms(
                 benefit: zip(places, typeNames).map { "\($0.count) × \($1)" }.joined(separator: ", "),
                 valueReceived: places.reduce(0) { $0 + $1.count * $1.value },
-                isDeductible: hasStatedValue
+                isDeductible: reservation.hasStatedValue
             ),
             paidOn: paidOn
         )

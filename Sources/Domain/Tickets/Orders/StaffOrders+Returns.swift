@@ -32,11 +32,10 @@ extension StaffOrders {
         let sales = try await snapshot.page(OfflineSale.ofEvent, under: list, page).map(\.record)
         let orders = try await snapshot.reservations(withIDs: sales.items.map { (id: $0.order, holder: $0.holder) })
         let items = zip(sales.items, orders).map { sale, order in
-            let hasEnded = event.status == .cancelled || order?.status == .refunded
-            return ListedOfflineSale(
+            ListedOfflineSale(
                 sale: sale,
                 name: order?.company ?? order?.statedName,
-                isDueBack: sale.isKept && hasEnded
+                isDueBack: sale.isKept && order?.isDueBack(at: event) == true
             )
         }
         return Page(items: items, places: sales.places, next: sales.next)

@@ -30,6 +30,19 @@ package struct Sale: Sendable {
 
     package var hasReceipt: Bool { price.amount > 0 && paid.amount >= price.amount }
 
+    /// Whether some of its money has not gone back.
+    package var keepsMoney: Bool { returned.amount < paid.amount }
+
+    /// The places and tables that the remaining money has bought. One without a stated value is worth its full price.
+    ///
+    /// A lost dispute ends all tickets, even used ones, but does not turn the rest of their price into a gift.
+    package var valuedPlaces: [(type: TicketTypeID, count: Int64, value: Int64)] {
+        let places = reservation.placesLeft(after: reservation.refunds.filter { !($0.isByBank && keepsMoney) })
+        return reservation.items.compactMap { item in
+            places[item.type].map { (item.type, $0 / item.admits, item.valueReceived ?? item.price) }
+        }
+    }
+
     /// How the latest payment was made: `wallet`, the gateway's method or an offline one. Nil if nothing has arrived.
     package var method: String? {
         guard reservation.isSold, reservation.sale != nil else {
@@ -55,6 +68,12 @@ extension Reservation {
 
     /// Whether its money is, or is expected, outside the ledger. Such an order is cancelled as a whole.
     package var isPricedOffline: Bool { total.amount == 0 && price.amount > 0 }
+
+    /// Whether a cancellation entitles the buyer to all money that has not gone back yet. Offline money waits for staff,
+    /// and a card's refund for the end of a dispute.
+    package func isDueBack(at event: Event) -> Bool {
+        event.status == .cancelled || status == .refunded && isPricedOffline
+    }
 
     package var company: String? { billing?.company }
 

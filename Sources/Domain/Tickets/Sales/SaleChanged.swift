@@ -67,14 +67,6 @@ extension Reservation {
     /// Whether one of its ticket types states the value that the buyer receives.
     package var hasStatedValue: Bool { items.contains { $0.valueReceived != nil } }
 
-    /// The places and tables that were not refunded. One without a stated value is worth its full price.
-    package var valuedPlaces: [(type: TicketTypeID, count: Int64, value: Int64)] {
-        let owned = ownedPlaces
-        return items.compactMap { item in
-            owned[item.type].map { (item.type, $0 / item.admits, item.valueReceived ?? item.price) }
-        }
-    }
-
     func scheduleReceipt(at now: Instant, in txn: Transaction) throws(TransactionError) {
         guard isPricedSale else { return }
         // The same job may be waiting already.

@@ -1,0 +1,108 @@
+import Domain
+import DomainHarness
+import PaymentSandbox
+import Testing
+
+@testable import API
+@testable import APIPlatform
+@testable import APITestSupport
+
+/// A table costs 2,400.00 and is worth 600.00. No end of its sale may certify more than the difference.
+@Suite struct CancelledSaleTests {
+    private static let table = PaymentPath.Payment(claim: .valueReceived, amount: 2_400_00)
+    private static let byCheque = #""payment": "cheque", "date": "2026-06-01", "email": "vera@example.org""#
+
+    @Test(arguments: [("US", false), ("US", true), ("CA", true)])
+    func aChequeThatIsDueBackHasNoValidReceipt(country: String, cancelsEvent: Bool) async throws {
+        try await PaymentScene.run(in: country) { scene in
+            let order = try await scene.order(Self.table, Self.byCheque)
+            #expect(try await scene.deductions() == ["valid 180000"])
+            try await scene.post(cancelsEvent ? scene.event + "/cancel" : order + "/refunds", cancelsEvent ? "" : "{}")
+            #expect(try await scene.deductions() == ["cancelled 180000"])
+            let mails = try await scene.world.mails("receipt-cancelled", to: "vera")
+            #expect(mails.map(\.attachedFiles.count) == (country == "US" ? [1] : []))
+            try await scene.world.get(order + "/receipt").pdfText.lowercased().expect(has: "cancelled")
+        }
+    }
+
+    @Test func anInvoiceThatIsReturnedInPartsCertifiesNoRemainder() async throws {
+        try await PaymentScene.run(in: "US") { scene in
+            let order = try await scene.order(Self.table, #""payment": "invoice""#)
+            for amount in [100_00, 2_300_00] {
+                try await scene.post(order + "/offline-payment", #"{\#(PaymentScene.cheque), "amount": \#(amount)}"#)
+            }
+            try await scene.world.runJobs()
+            try await scene.post(order + "/refunds", "{}")
+            let payments = try await scene.world.get(order + "/sale").json["offlinePayments"]
+            for (index, expected) in [["cancelled 180000"], ["replaced 180000", "valid 0"]].enumerated() {
+                let id = try #require(payments[index]["id"].string)
+                try await scene.post(scene.event + "/offline-sales/\(id)/return", #"{"date": "2026-06-02"}"#)
+                #expect(try await scene.deductions() == expected)
+            }
+        }
+    }
+
+    @Test func anOrderThatIsCancelledBeforeItsReceiptGetsNone() async throws {
+        try await PaymentScene.run(in: "US") { scene in
+            let order = try await scene.order(Self.table, Self.byCheque)
+            try await scene.post(order + "/refunds", "{}")
+            let text = try await scene.world.get(order + "/receipt").pdfText.lowercased()
+            text.expect(has: "cancelled", "not a tax receipt", lacks: "deductible part")
+            #expect(try await scene.deductions() == [])
+        }
+    }
+
+    @Test func aRefundCountsEvenIfItIsPendingOrFails() async throws {
+        try await PaymentScene.run(in: "US") { scene in
+            try await scene.post(
+                "/v1/wallet/top-ups",
+                #"{"amount": 240000, "currency": "USD", "source": "tok_ok"}"#,
+                as: scene.user
+            )
+            try await scene.buy(Self.table, PaymentScene.wallet, as: scene.user)
+            for card in ["tok_refund_late", "tok_refund_fails"] {
+                try await scene.buy(Self.table, #"{"type": "card", "token": "\#(card)"}"#, as: scene.guest)
+            }
+            try await scene.world.runJobs()
+            try await scene.post(scene.event + "/cancel", "")
+            for seconds in [0, 3_600] {
+                try await scene.world.runJobs(after: .seconds(seconds))
+                #expect(try await Set(scene.deductions()) == ["replaced 180000", "valid 0"])
+            }
+        }
+    }
+
+    @Test(arguments: [false, true]) func aPartialChargebackNeverRaisesTheDeduction(cancelsEvent: Bool) async throws {
+        try await PaymentScene.run(in: "US") { scene in
+            let disputes = scene.world.server.platform.disputes
+            try await scene.buy(Self.table, PaymentScene.card, as: scene.user)
+            try await scene.world.runJobs()
+            let charge = try #require(scene.sandbox.charges().last)
+            let dispute = try #require(scene.sandbox.dispute(charge.id, amount: 100_00))
+            try await disputes.heard(ofDispute: dispute)
+            #expect(try await scene.deductions() == ["replaced 180000", "valid 170000"])
+            if cancelsEvent {
+                try await scene.post(scene.event + "/cancel", "")
+                #expect(try await scene.deductions().last == "cancelled 170000")
+            }
+            scene.sandbox.lose(dispute: dispute)
+            try await disputes.heard(ofDispute: dispute)
+            let later = cancelsEvent ? ["replaced 170000", "valid 0"] : ["valid 170000"]
+            #expect(try await scene.deductions() == ["replaced 180000"] + later)
+        }
+    }
+}
+
+extension PaymentScene {
+    /// Runs the jobs, and returns the status and the deductible part of each receipt for a table, oldest first.
+    fileprivate func deductions() async throws -> [String] {
+        var found: [String] = []
+        for entry in try await world.register("tickets") {
+            let receipt = try await world.get(world.uri + "/receipts/" + entry.prefix { $0 != " " }).json
+            let line = receipt["gifts"][0]
+            guard line["amount"]["amount"].int == 2_400_00 else { continue }
+            found.append("\(receipt["status"].string ?? "") \(line["eligible"].int ?? -1)")
+        }
+        return found
+    }
+}
