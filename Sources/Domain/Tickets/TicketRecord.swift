@@ -101,15 +101,22 @@ enum TicketRecord {
                         || ticket.use == Ticket.Use(gate: checkIn.gate, at: checkIn.at)
                 }
             ]
-        case .promoCode(let code):
-            return [
-                Expectation("promo-code", TicketKeys.sales(of: code.event), "the sale of promo code \(code.code)") {
-                    (_: TicketSales) in true
-                }
-            ]
+        case .promoCode(let code): return Self.expectations(of: code)
         case .waitlistEntry(let entry): return Self.expectations(of: entry)
         case .places, .placesOfUser, .promoUse: return []
         }
+    }
+
+    /// A code for all ticket types may precede the first one, and so the event's ``TicketSales``.
+    private static func expectations(of code: PromoCode) -> [Expectation] {
+        let label = "of promo code \(code.code)"
+        let event = Expectation("promo-code", EventKeys.event(code.event), "the event \(label)") { (_: Event) in true }
+        let types = code.types.map { id in
+            Expectation("promo-code", TicketKeys.type(id, of: code.event), "ticket type \(id) \(label)") {
+                (_: TicketType) in true
+            }
+        }
+        return [event] + types
     }
 
     /// The event of a waiting entry has a waitlist. After an offer, its reservation exists.
