@@ -124,6 +124,10 @@ struct ModelState {
         (versions[key] ?? []).map(\.timestamp).filter { $0 > timestamp }
     }
 
+    func keys(changedSince timestamp: Timestamp) -> [[UInt8]] {
+        versions.compactMap { key, history in history[history.count - 1].timestamp > timestamp ? key : nil }
+    }
+
     /// The keys of a range, including deleted ones.
     func keys(in range: KeyRange) -> ArraySlice<[UInt8]> { keys[index(of: range.lower)..<index(of: range.upper)] }
 

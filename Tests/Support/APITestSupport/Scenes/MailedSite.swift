@@ -47,12 +47,26 @@ struct MailedSite: Sendable {
     private let outbox = Outbox()
     private let workers: JobWorkers
 
-    init(_ policy: SecurityPolicy = SecurityPolicy(), failuresPerMinute: Int = 120) async throws {
+    init(
+        _ policy: SecurityPolicy = SecurityPolicy(),
+        failuresPerMinute: Int = 120,
+        options: HTTPOptions = HTTPOptions(host: "127.0.0.1", port: 0),
+        sandbox: SandboxWorld? = nil
+    ) async throws {
         let sms = NotificationSettings.Provider(url: "http://127.0.0.1/sms", key: [1])
-        server = try await TestServer(failuresPerMinute: failuresPerMinute, hasMail: true, sms: sms, policy: policy)
+        server = try await TestServer(
+            options,
+            failuresPerMinute: failuresPerMinute,
+            sandbox: sandbox,
+            hasMail: true,
+            sms: sms,
+            policy: policy
+        )
+        let backend = server.backend
         let sender = Platform(
             server.platform.services,
             gateway: SandboxGateway(),
+            cards: sandbox.map { CardSettings(sandbox: $0, backend) },
             organizers: server.users.organizations,
             settings: NotificationSettings(hasMail: true, sms: sms, linkKeys: [[7]]),
             policy: policy,
