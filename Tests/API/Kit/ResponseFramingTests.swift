@@ -76,7 +76,7 @@ import Testing
             try await BodySpool.measure(Self.body(pages: []), within: budget) { false }
         }
         await #expect(throws: CancellationError.self) {
-            try await BodySpool.measure(Self.body(pages: [20]), within: budget) { true }
+            try await BodySpool.measure(Self.body(pages: [200]), within: budget) { true }
         }
         #expect(budget.held == 0)
     }

@@ -9,7 +9,8 @@ internal import NIOCore
 final class BodySpool: ResponseBodyWriter {
     /// A larger body is kept only while most of the budget stays free for other requests.
     private static let ordinaryBytes = 1 << 20
-    private static let bytesPerClientCheck = 1 << 20
+    /// More than a page of keys or an attachment, which a client also gets if it has only closed its sending side.
+    private static let bytesPerClientCheck = 16 << 20
 
     private struct Part {
         var bytes = ByteBufferAllocator().buffer(capacity: ResponseBody.partBytes)
@@ -45,6 +46,7 @@ final class BodySpool: ResponseBodyWriter {
         return ResponseBody(contentLength: length) { writer in
             for part in parts { try await writer.write(part.bytes) }
             try await writer.finish(nil)
+            withExtendedLifetime(parts) {}
         }
     }
 

@@ -19,7 +19,13 @@ package struct ResponseFraming: RouterMiddleware {
     package func handle(_ request: Request, context: APIContext, next: NextResponder) async throws -> Response {
         var response = try await next(request, context)
         guard request.method != .head, needsSpool(response) else { return response }
-        response.body = try await BodySpool.measure(response.body, within: budget) { await context.hasClientLeft() }
+        let body = try await BodySpool.measure(response.body, within: budget) { await context.hasClientLeft() }
+        // Unpaced, all parts would be queued before the connection reports backpressure, and would leave the budget.
+        let paced = body.map { part in
+            try await context.awaitEventLoop()
+            return part
+        }
+        response.body = ResponseBody(contentLength: body.contentLength) { try await paced.write($0) }
         return response
     }
 

@@ -28,6 +28,11 @@ package struct APIContext: RequestContext {
         { [channel] in channel.close(promise: nil) }
     }
 
+    /// Returns once the connection's event loop has handled the writes so far.
+    func awaitEventLoop() async throws {
+        if channel.parent != nil { try await channel.eventLoop.submit {}.get() }
+    }
+
     /// Returns whether the client has closed the connection. That does not cancel the request's task.
     func hasClientLeft() async -> Bool {
         // A request that no listener has accepted has no connection to lose.
