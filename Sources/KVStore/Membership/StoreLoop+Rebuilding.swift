@@ -1,30 +1,31 @@
 internal import Raft
 
-/// Decides when a node that still works may give up its data, to have it rebuilt from the other nodes.
+/// Lets a node that still works give up its data, to have it rebuilt from the other nodes.
 extension StoreLoop {
-    private static let rebuildSlotMilliseconds: UInt64 = 10_000
-    /// The part of a slot in which a rebuild may begin. In the rest, the other nodes learn of it.
-    private static let rebuildWindowMilliseconds: UInt64 = 2_000
-
-    /// Whether every partition keeps a healthy majority without this node, and no other node decides the same now.
-    package var mayDiscardData: Bool {
-        guard let topology, !isEnding, isInRebuildWindow else { return false }
-        return topology.groups.allSatisfy { group in
-            group.keepsMajority(without: node) { isHealthy($0, in: group.partition) }
+    /// Records that all replicas of this node leave, if their partitions can do without them. After a reply of true, the
+    /// node may discard its data. It must be draining, so that it leads nothing.
+    ///
+    /// The write is conditional on the topology's revision. Of two nodes that try at once, the second therefore sees
+    /// that the first has left, and must wait for its rebuild.
+    package func retireReplicas(reply: @escaping (Bool) -> Void) {
+        guard let old = topology, !isEnding, !isRecovering else { return reply(false) }
+        var new = old
+        for (index, group) in old.groups.enumerated() {
+            guard let member = group.member(on: node) else { continue }
+            guard canRebuildReplica(in: group) else { return reply(false) }
+            new.groups[index].setGoal(.absent, of: member.id)
         }
+        write(new, replacing: old) { reply($0 == .decided(.applied)) }
     }
 
-    private func isHealthy(_ other: NodeID, in partition: PartitionID) -> Bool {
-        state(of: other) != nil && !store.silentNodes.contains(other)
-            && !damagedPartitions(of: other).contains(partition)
-    }
-
-    /// Nodes that wait for the same event, such as a third node's return, would all see it at once. So each has its own
-    /// time slots.
-    private var isInRebuildWindow: Bool {
-        let now = environment.calendar.milliseconds
-        let (slot, elapsed) = now.quotientAndRemainder(dividingBy: Self.rebuildSlotMilliseconds)
-        let rank = peers.count { $0 < node }
-        return Int(slot) % (peers.count + 1) == rank && elapsed < Self.rebuildWindowMilliseconds
+    /// The leader will read all its rows for the new replica, so it must not be a node that drains because of damage.
+    private func canRebuildReplica(in group: GroupRecord) -> Bool {
+        guard let leader = leader(of: group.partition), leader != node, state(of: leader)?.mayLead == true else {
+            return false
+        }
+        return group.keepsMajority(without: node) { other in
+            state(of: other) != nil && !store.silentNodes.contains(other)
+                && !damagedPartitions(of: other).contains(group.partition)
+        }
     }
 }

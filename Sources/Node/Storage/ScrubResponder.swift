@@ -10,6 +10,8 @@ final class ScrubResponder: @unchecked Sendable {
     private let thread: LoopThread
     private let quarantine: EngineQuarantine
     private let logger: Logger
+    private var damage: EngineError?
+    private var hasBegunDraining = false
     private var isAwaitingRebuild = false
 
     init(_ loop: StoreLoop, on thread: LoopThread, quarantine: EngineQuarantine, logger: Logger) {
@@ -23,29 +25,45 @@ final class ScrubResponder: @unchecked Sendable {
         switch event {
         case .damaged(let path, let error):
             let advice =
-                quarantine.isRebuildPossible
-                ? "check the disk. The node rebuilds its data as soon as the other nodes are healthy"
+                loop?.peers.isEmpty == false
+                ? "check the disk. The node rebuilds its data once the other nodes have a healthy majority"
                 : EngineQuarantine.adviceWithoutRebuild
             logger.critical(
                 "a table is damaged",
                 metadata: ["file": "\(path)", "why": "\(error)", "next": "\(advice)"]
             )
+            damage = error
             guard !isAwaitingRebuild else { return }
             isAwaitingRebuild = true
-            rebuildWhenSafe(after: error)
+            requestRebuild()
         case .skipped(let path, let error):
             logger.warning("a table could not be checked", metadata: ["file": "\(path)", "why": "\(error)"])
         case .completed(let damagedTables):
+            if damagedTables == 0 { damage = nil }
             logger.notice("all tables have been checked", metadata: ["damaged": "\(damagedTables)"])
         }
     }
 
-    private func rebuildWhenSafe(after error: EngineError) {
+    /// Repeats until the node may discard its data, or a pass finds no damage.
+    private func requestRebuild() {
         guard let loop else { return }
-        if loop.mayDiscardData, !quarantine.exists, quarantine.isRebuildPossible {
-            loop.fail(.engine(error))
-        } else {
-            thread.enqueue(after: .seconds(1)) { [self] in rebuildWhenSafe(after: error) }
+        guard let damage else {
+            if hasBegunDraining { loop.isDraining = false }
+            hasBegunDraining = false
+            isAwaitingRebuild = false
+            return
+        }
+        // As a leader it would read the damaged block, at the latest for another node's rebuild.
+        if !loop.isDraining, !loop.peers.isEmpty {
+            loop.isDraining = true
+            hasBegunDraining = true
+        }
+        guard !quarantine.exists else { return requestRebuildLater() }
+        loop.retireReplicas { [self] isRetired in
+            guard isRetired else { return requestRebuildLater() }
+            thread.enqueue { self.loop?.fail(.engine(damage)) }
         }
     }
+
+    private func requestRebuildLater() { thread.enqueue(after: .seconds(1)) { self.requestRebuild() } }
 }

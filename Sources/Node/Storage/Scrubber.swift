@@ -75,7 +75,12 @@ final class Scrubber: Sendable {
         report(.completed(damagedTables: damagedCount))
     }
 
+    /// A rebuild is costly, so only a failure that a second reading confirms counts.
     private func verify(_ table: RocksTable) throws(EngineError) {
+        do { try read(table) } catch { try read(table) }
+    }
+
+    private func read(_ table: RocksTable) throws(EngineError) {
         try table.verify { [self] bytes in
             counters.scrubbedBytes.add(bytes)
             return sleep(for: .seconds(bytes) / pace.bytesPerSecond)

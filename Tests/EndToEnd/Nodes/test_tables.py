@@ -119,8 +119,8 @@ def test_two_of_three_nodes_repair_themselves_in_turn(host):
         await_finding(node)
         node.wait_until_ready()
 
-    # Each node's time slot for a rebuild passes once.
-    time.sleep(32)
+    # The damaged nodes lead all partitions, and ask for a rebuild every second.
+    time.sleep(5)
     put_values(cluster, keys, 1)
     assert cluster.supervisor.exits == [], "a node gave up its data while the third was down"
 
