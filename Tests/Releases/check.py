@@ -13,6 +13,7 @@ import signal
 import subprocess
 import sys
 import time
+import typing
 
 from promises import backups, books, closed, homes, libraries, openapi, site, surface, symbols
 from promises.comparison import Comparison
@@ -75,66 +76,61 @@ def check_data(folder, programs):
     return replay(folder, folder.upgraded(programs))
 
 
-def check_books(folder, programs):
-    stored, comparison = folder.steps("stored"), Comparison()
-    steps = [step for step in stored if books.is_kept(step)]
-    with folder.upgraded(programs) as (player, _):
-        for step in filter(books.is_login, stored):
-            player.play(step)
-        breaks, compared = books.breaks(player)
-        changed = sum(differs(folder, player, comparison, "books", step) for step in steps)
-        compared += f" and {len(steps)} steps"
-        if folder.path.name == homes.RELEASE:
-            unexpected, costs = homes.breaks(player)
-            breaks += unexpected
-            compared += f"; {costs}"
-        verified = player.play(next(step for step in stored if step.get("run", [])[1:2] == ["verify"]))
-    if verified["status"]:
-        breaks.append(("galactl verify", "/status", verified["error"]))
-    return changed + report(folder, "books", breaks), compared
-
-
-def check_site(folder, programs):
-    with folder.upgraded(programs) as (player, _):
-        for step in filter(books.is_login, folder.steps("stored")):
-            player.play(step)
-        breaks, compared = site.breaks(player)
-    return report(folder, "site", breaks), compared
-
-
-def check_closed(folder, programs):
-    with folder.upgraded(programs) as (player, _):
-        breaks, compared = closed.breaks(folder, player)
-    return report(folder, "closed", breaks), compared
+def check_finalized(folder, programs):
+    return replay(folder, folder.finalized(programs))
 
 
 def check_backup(folder, programs):
     return replay(folder, folder.restored(programs))
 
 
-def check_follower(folder, programs):
-    with folder.upgraded(programs) as (player, _):
-        for step in filter(books.is_login, folder.steps("stored")):
-            player.play(step)
-        with backups.following(player):
-            histories = [each for each in (player.deployment.directory / "backups").iterdir() if each.is_dir()]
+def check_books(folder, player):
+    stored, comparison = folder.steps("stored"), Comparison()
+    steps = [step for step in stored if books.is_kept(step)]
+    breaks, compared = yield from books.breaks(player)
+    changed = sum(differs(folder, player, comparison, "books", step) for step in steps)
+    compared += f" and {len(steps)} steps"
+    if folder.path.name == homes.RELEASE:
+        unexpected, costs = homes.breaks(player)
+        breaks += unexpected
+        compared += f"; {costs}"
+    verified = player.play(next(step for step in stored if step.get("run", [])[1:2] == ["verify"]))
+    if verified["status"]:
+        breaks.append(("galactl verify", "/status", verified["error"]))
+    return changed + report(folder, "books", breaks), compared
+
+
+def check_site(folder, player):
+    breaks, compared = yield from site.breaks(player)
+    return report(folder, "site", breaks), compared
+
+
+def check_closed(folder, player):
+    breaks, compared = yield from closed.breaks(folder, player)
+    return report(folder, "closed", breaks), compared
+
+
+def check_follower(folder, player):
+    with backups.following(player):
+        histories = [each for each in (player.deployment.directory / "backups").iterdir() if each.is_dir()]
+    yield
     breaks = [("galactl backup follow", "histories", "does not continue the stored one")] if len(histories) > 1 else []
     return report(folder, "follower", breaks), "the continued history"
+
+
+def check_openapi(folder, player):
+    # The document depends on the settings, so it comes from a node that has the recorded ones.
+    current = player.deployment.send(1, "GET", "/openapi.json").expect().json
+    yield
+    recorded = folder.read("openapi.json.xz")
+    count = sum(map(len, recorded["paths"].values()))
+    return report(folder, "openapi", openapi.breaks(recorded, current)), f"{count} operations"
 
 
 def check_options(folder, programs):
     recorded = folder.read("options.json.xz")
     breaks = surface.breaks(recorded, surface.commands(programs))
     return report(folder, "options", breaks), f"{len(recorded)} commands"
-
-
-def check_openapi(folder, programs):
-    recorded = folder.read("openapi.json.xz")
-    # The document depends on the settings, so it comes from a node that has the recorded ones.
-    with folder.upgraded(programs) as (player, _):
-        current = player.deployment.send(1, "GET", "/openapi.json").expect().json
-    count = sum(map(len, recorded["paths"].values()))
-    return report(folder, "openapi", openapi.breaks(recorded, current)), f"{count} operations"
 
 
 @functools.cache
@@ -149,34 +145,77 @@ def check_libraries(folder, programs):
 
 
 # Each check, and the file that a release needs for it.
-CHECKS = {
+SEPARATE = {
     "backup": (check_backup, "restore.jsonl"),
     "libraries": (check_libraries, "libraries.json.xz"),
-    "openapi": (check_openapi, "openapi.json.xz"),
     "options": (check_options, "options.json.xz"),
     "data": (check_data, "start.json"),
+    "finalized": (check_finalized, "start.json"),
+}
+# These share one cluster, in this order. Each yields once, and continues when the upgrade has been finalized.
+SHARED = {
+    "openapi": (check_openapi, "openapi.json.xz"),
     "follower": (check_follower, "start.json"),
     "books": (check_books, "start.json"),
     "closed": (check_closed, closed.FILE),
     "site": (check_site, "tables.json"),
 }
+CHECKS = SEPARATE | SHARED
+
+
+class Job(typing.NamedTuple):
+    """One separate check of a release, or its shared ones."""
+
+    folder: Folder
+    names: list[str]
+    programs: str
 
 
 def applies(folder, name):
-    """Only a record of additions has a continuous backup, and its books need no backfill."""
+    if name == "finalized":
+        return folder.start.get("sameWhenFinalized", False)
+    # Only a record of additions has a continuous backup, and its books need no backfill.
     excluded = "books" if folder.has_additions else "follower"
     return name != excluded and folder.has(CHECKS[name][1])
 
 
-def passes(folder, name, programs):
-    begun = time.monotonic()
+def jobs_of(folder, selected, programs):
+    names = [name for name in CHECKS if name in selected and applies(folder, name)]
+    groups = [*([name] for name in names if name in SEPARATE), [name for name in names if name in SHARED]]
+    return [Job(folder, group, programs) for group in groups if group]
+
+
+def outcomes(folder, names, programs):
+    """Yields each check's number of differences, and what it has compared."""
+    if names[0] in SEPARATE:
+        yield SEPARATE[names[0]][0](folder, programs)
+        return
+    with folder.signed_in(programs) as player:
+        checks = [SHARED[name][0](folder, player) for name in names]
+        for check in checks:
+            next(check)
+        books.Books(player).upgrade()
+        for check in checks:
+            try:
+                next(check)
+            except StopIteration as end:
+                yield end.value
+
+
+def passes(folder, names, programs):
+    begun, differences = time.monotonic(), 0
+
+    def show(name, result):
+        print(f"release {folder.path.name}, {name} ({time.monotonic() - begun:.0f} s): {result}", flush=True)
+
     try:
-        broken, total = CHECKS[name][0](folder, programs)
-        result = f"{broken} differences in {total}"
+        for name, (broken, total) in zip(names, outcomes(folder, names, programs), strict=True):
+            show(name, f"{broken} differences in {total}")
+            differences += broken
     except (OSError, Failed, subprocess.TimeoutExpired) as failure:
-        broken, result = True, f"failed: {failure}"
-    print(f"release {folder.path.name}, {name} ({time.monotonic() - begun:.0f} s): {result}", flush=True)
-    return not broken
+        show(" or ".join(names), f"failed: {failure}")
+        return False
+    return not differences
 
 
 def all_pass(jobs):
@@ -198,15 +237,15 @@ def main():
     if unknown := (set(options.releases) - set(releases)) | (set(names) - set(CHECKS)):
         parser.error(f"unknown: {', '.join(sorted(unknown))}. Releases: {releases}. Checks: {list(CHECKS)}")
     folders = [Folder(HERE / release) for release in options.releases]
-    jobs = [(folder, name, options.programs) for name in names for folder in folders if applies(folder, name)]
+    jobs = [job for folder in folders for job in jobs_of(folder, names, options.programs)]
     if not jobs:
         parser.error("these releases have none of these checks")
     # A restore idles for a minute, so each runs beside the other checks. So do the checks of a single node, in turn.
-    restores = [[job] for job in jobs if job[1] == "backup"]
-    light = [job for job in jobs if job[0].has_additions and job[1] not in ("backup", "libraries")]
+    restores = [[job] for job in jobs if job.names == ["backup"]]
+    light = [job for job in jobs if job.folder.has_additions and job.names[0] not in ("backup", "libraries")]
     with concurrent.futures.ThreadPoolExecutor() as pool:
         beside = [pool.submit(all_pass, each) for each in (*restores, light)]
-        results = [all_pass(job for job in jobs if job[1] != "backup" and job not in light)]
+        results = [all_pass(job for job in jobs if job.names != ["backup"] and job not in light)]
         results += [each.result() for each in beside]
     sys.exit(0 if all(results) else 1)
 

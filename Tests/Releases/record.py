@@ -20,7 +20,8 @@ from promises import (
     commands,
     contents,
     coverage,
-    dinners,
+    leases,
+    namespace_commands,
     pending,
     starting,
     surface,
@@ -28,11 +29,11 @@ from promises import (
     tables,
     tolerances,
     topics,
-    treasury,
     unfinished,
 )
 from promises.accounts import PASSWORD
 from promises.actor import read_clock
+from promises.books import Books
 from promises.comparison import Comparison, Expectations
 from promises.contents import play_all
 from promises.deployment import deployed
@@ -128,7 +129,7 @@ def make_data(folder, programs):
 
 
 def make_added_data(folder, programs):
-    """Stores the added topics on one node. The books are in the full backup, and the rest in its checkpoints."""
+    """Stores the added topics on one node. The earlier ones are in the full backup, and the rest in its checkpoints."""
     nodes = starting.single_node()
     with deployed(programs, nodes) as deployment:
         player = prepare(deployment)
@@ -140,17 +141,18 @@ def make_added_data(folder, programs):
         deployment.start()
         # Tokens follow the host's clock.
         play_all(player, operator)
+        Books(player).await_backfills()
         folder.save("openapi.json.xz", deployment.send(1, "GET", "/openapi.json").expect().json)
-        repeated = play_all(player, topics.story_of(treasury))
+        repeated = play_all(player, topics.story_of(*topics.ADDED_EARLIER))
         # A clean stop writes the tables to files; what comes later is only in the log.
         deployment.cluster.stop()
         deployment.start()
         for name in ("backups", "settings"):
             (deployment.directory / name).mkdir()
         write_json(deployment.directory / "settings/node.json", {"cluster": {"id": "promises"}})
-        later, last = topics.story_of(dinners), Story()
-        treasury.undo_mistake(later)
+        later, last = topics.story_of(*topics.ADDED_LATER), Story()
         read_clock(last)
+        leases.leave_expiring(last)
         with backups.following(player, "--settings", "settings"):
             repeated += play_all(player, later)
         play_all(player, last)
@@ -160,7 +162,7 @@ def make_added_data(folder, programs):
         folder.write("stored", [*contents.log_ins(ADDED_USERS), *repeated])
         pack(deployment.directory, folder.path / "data.tar.xz", "node1", "gateway")
         pack(deployment.directory, folder.path / "backup.tar.xz", "backups", backups.KEY_FILE)
-    save_start(folder, player, nodes=nodes, additions=True)
+    save_start(folder, player, nodes=nodes, additions=True, sameWhenFinalized=True)
 
 
 def save_start(folder, player, **start):
@@ -228,8 +230,10 @@ def record_additions(folder, programs):
     make_added_data(folder, programs)
     folder.write("pending", topics.resumed())
     folder.write("routes", topics.added_routes())
-    folder.write("commands", backups.history_commands())
-    folder.write("restore", backups.steps("backups", contents.log_ins(ADDED_USERS)))
+    folder.write("commands", topics.story_of(namespace_commands).steps + backups.history_commands())
+    restored = Story()
+    leases.after_restore(restored)
+    folder.write("restore", backups.steps("backups", contents.log_ins(ADDED_USERS)) + restored.steps)
     record_responses(folder, programs)
     closed.record(folder, programs)
 

@@ -18,7 +18,7 @@ from .ports import is_listening, reserve_port
 _parent = concurrent.futures.ThreadPoolExecutor(1)
 
 
-def faketime(host, offset):
+def faketime(host, offset, preload=()):
     """Returns a command prefix that shifts the wall clock, as in "+3d". Unlike faketime(1), it does not fork."""
     library = next(pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
     if not library:
@@ -26,8 +26,9 @@ def faketime(host, offset):
     timers = host.directory / "real_timers.so"
     if not timers.exists():
         host.run(["clang", "-shared", "-fPIC", pathlib.Path(__file__).with_name("real_timers.c"), "-o", timers])
+    libraries = ":".join(map(str, [*preload, timers, library]))
     # libfaketime moves the environment of the first process that loads it, and Swift would then lose its arguments.
-    return ["env", f"LD_PRELOAD={timers}:{library}", f"FAKETIME={offset}", "FAKETIME_DONT_FAKE_MONOTONIC=1", "env"]
+    return ["env", f"LD_PRELOAD={libraries}", f"FAKETIME={offset}", "FAKETIME_DONT_FAKE_MONOTONIC=1", "env"]
 
 
 def tail(log, count=25):

@@ -1,9 +1,10 @@
 """Checks that a release's data gets donor records, and keeps its receipts, contacts and balances."""
 import re
-import subprocess
 import urllib.parse
 
 from harness import Failed, wait_for
+
+from . import documents
 
 # The recorded reads that must give the release's own responses once the backfills are complete.
 KEPT = re.compile(r"/(balance|totals|wallet|donors|contacts|offline-gifts|statements)\b(?!/entries|/feed)")
@@ -43,6 +44,9 @@ class Books:
 
     def upgrade(self):
         wait_for(lambda: self.send("root", "/v1/cluster/upgrade/finalize", "POST").status == 204, "the upgrade")
+        self.await_backfills()
+
+    def await_backfills(self):
         wait_for(
             lambda: all(each["state"] == "readable" for each in self.items("root", "/v1/cluster/backfills")),
             "the backfills",
@@ -79,18 +83,17 @@ class Books:
 
     def facts(self, user, path):
         """Returns the numbers, the amounts and the donor's name that a receipt shows."""
-        pdf = self.send(user, path).expect().content
-        text = subprocess.run(["pdftotext", "-", "-"], input=pdf, capture_output=True, check=True).stdout.decode()
+        text = documents.text(self.send(user, path).expect().content)
         name = self.send(user, "/v1/users/me").expect().json["name"]
         return set(re.findall(r"\d{15,}|\d+[.,]\d\d\b|" + re.escape(name), text))
 
 
 def breaks(player):
-    """Finalizes the upgrade. Returns what was lost, and a description of what was compared."""
+    """Yields for the upgrade. Returns what was lost, and a description of what was compared."""
     books = Books(player)
     donors = books.donors()
     receipts = {receipt: books.facts(*receipt) for receipt in books.receipts()}
-    books.upgrade()
+    yield
     found = [(each[1], each[2]["id"], "has no record") for each in donors if not books.is_indexed(*each)]
     for receipt, before in receipts.items():
         found += [(receipt[1], fact, "is no longer shown") for fact in sorted(before - books.facts(*receipt))]

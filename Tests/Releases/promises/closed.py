@@ -1,30 +1,36 @@
-"""Checks that the exports of a release's closed month keep their bytes, whatever a later release lets staff change."""
+"""Checks that a release's closed months and issued documents stay the same, whatever a later one lets staff change."""
 import json
 
-from .books import Books, is_login
-from .treasury import NOVEMBER
+from . import documents
+from .books import Books
+from .treasury import DECEMBER, NOVEMBER
 
 FILE = "closed-month.json"
 
 
-def sign_in(folder, player):
-    for step in filter(is_login, folder.steps("stored")):
-        player.play(step)
-    return Books(player), "/v1/organizations/" + player.variables["saved.trust"]
-
-
-def exports(books, trust):
-    paths = [f"{trust}/books{suffix}{NOVEMBER}" for suffix in ("", ".csv", ".journal")]
-    return {path: books.send("tess", path).expect().content.decode() for path in paths}
+def contents(books, paths):
+    """Of a PDF file only the text counts, because its bytes depend on the host's fonts."""
+    files = {path: books.send("tess", path).expect().content for path in paths}
+    return {
+        path: " ".join(documents.text(file).split()) if file.startswith(b"%PDF-") else file.decode()
+        for path, file in files.items()
+    }
 
 
 def record(folder, programs):
-    with folder.upgraded(programs) as (player, _):
-        folder.save(FILE, exports(*sign_in(folder, player)))
+    with folder.signed_in(programs) as player:
+        books = Books(player)
+        trust, friends = ("/v1/organizations/" + player.variables[name] for name in ("saved.trust", "saved.friends"))
+        months = ((trust, NOVEMBER), (friends, DECEMBER))
+        paths = [f"{owner}/books{suffix}{month}" for owner, month in months for suffix in ("", ".csv", ".journal")]
+        for register in (friends + "/receipts", friends + "/ticket-invoices"):
+            paths += [f"{register}/{each['number']}/paper" for each in books.items("tess", register)]
+        folder.save(FILE, contents(books, paths))
 
 
-def change_the_past(books, trust):
+def change_the_past(books):
     variables = books.player.variables
+    trust = "/v1/organizations/" + variables["saved.trust"]
 
     def send(method, path, body):
         headers = {"Authorization": "Bearer " + variables["tess.token"], "Content-Type": "application/json"}
@@ -38,16 +44,15 @@ def change_the_past(books, trust):
 
 
 def breaks(folder, player):
-    """Finalizes the upgrade. Returns what has changed, and a description of what was compared."""
-    (books, trust), recorded = sign_in(folder, player), folder.read(FILE)
-    stages = {
-        "before finalizing": lambda: None,
-        "after finalizing": books.upgrade,
-        "after corrections": lambda: change_the_past(books, trust),
-    }
-    found = []
-    for stage, reach in stages.items():
-        reach()
-        current = exports(books, trust)
-        found += [(path, stage, "has other bytes") for path in recorded if current[path] != recorded[path]]
-    return found, f"{len(recorded)} files at {len(stages)} stages"
+    """Yields for the upgrade. Returns what has changed, and a description of what was compared."""
+    books, recorded = Books(player), folder.read(FILE)
+
+    def changes(stage):
+        current = contents(books, recorded)
+        return [(path, stage, "has changed") for path in recorded if current[path] != recorded[path]]
+
+    found = changes("before finalizing")
+    yield
+    found += changes("after finalizing")
+    change_the_past(books)
+    return found + changes("after corrections"), f"{len(recorded)} files at 3 stages"

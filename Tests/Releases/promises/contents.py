@@ -40,7 +40,7 @@ def play_all(player, story):
             raise Failed(f"{step['name']}: {request.get('path')}: {answer}")
         body = request.get("body")
         has_key = "Idempotency-Key" in request["headers"]
-        has_key |= isinstance(body, dict) and request["path"] == "/v1/kv/transactions" and "id" in body
+        has_key |= isinstance(body, dict) and request["path"].endswith("/transactions") and "id" in body
         # Whoever repeats it has logged in anew.
         if "Authorization" in request["headers"]:
             request["headers"]["Authorization"] = step["request"]["headers"]["Authorization"]

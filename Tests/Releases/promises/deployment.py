@@ -1,11 +1,14 @@
 """Runs a release's recorded command lines on the end-to-end harness."""
 import contextlib
+import json
 import ssl
 import tempfile
 
-from harness import Cluster, Host, Node, Sandbox, faketime, request, reserve_port, write_json
+from harness import Cluster, Host, Node, Response, Sandbox, faketime, request, reserve_port, write_json
+from harness.transport import connect
 
-from . import texts
+from . import cached_scrypt, texts
+from .connections import Connections
 
 SANDBOX = "sandbox"
 
@@ -28,11 +31,13 @@ class Deployment:
         self.host, self.directory = host, host.directory
         self.cluster = Cluster(host, size=len(definitions.keys() - {SANDBOX}), directory=host.directory)
         self.sandbox = Sandbox(host)
+        self.connections = host.cleanup.enter_context(contextlib.closing(Connections()))
         # For steps that start a node outside the cluster.
         self.alone = Node(self.cluster, "alone")
         self.variables = {
             "directory": str(self.directory), "sandbox": self.sandbox.address, "smtp": self.sandbox.smtp_address,
             "alone": self.alone.address, "alone-peer": self.alone.peer_address, "unused": f"127.0.0.1:{reserve_port()}",
+            "etcd": f"127.0.0.1:{reserve_port()}",
         }
         self.cluster.run_program("galactl", "cert", "create-ca", "--directory", self.cluster.security)
         for node in self.cluster:
@@ -60,9 +65,10 @@ class Deployment:
         """`clock` is the time that the nodes' clocks show at the start."""
         if self.sandbox.arguments and not self.sandbox.process:
             self.sandbox.start()
-        prefix = ["env", "TZ=UTC", *faketime(self.host, "@" + clock)] if clock else []
+        library = cached_scrypt.library()
+        prefix = ["TZ=UTC", *faketime(self.host, "@" + clock, [library])] if clock else [f"LD_PRELOAD={library}"]
         for node in self.cluster:
-            node.prefix = prefix
+            node.prefix = ["env", *prefix]
         self.cluster.start(*flags, **options)
 
     def restart_sandbox(self, *flags):
@@ -71,7 +77,23 @@ class Deployment:
             self.sandbox.kill()
         self.sandbox.start(*texts.filled(list(flags), self.variables))
 
-    def send(self, node, method, path, body=None, headers=None, **options):
+    def send(self, node, method, path, body=None, headers=None, events=None, lines=None):
+        if path.startswith("/v3/"):
+            return self.call_etcd_gateway(method, path, body, headers, lines)
         if node == SANDBOX:
-            return request(method, self.sandbox.url + path, body, headers, **options)
-        return self.cluster[node].send(method, path, body, headers, **options)
+            return request(method, self.sandbox.url + path, body, headers)
+        # A stream, or a body that is only announced, leaves its connection unusable.
+        if events or "Content-Length" in (headers or {}):
+            return self.cluster[node].send(method, path, body, headers, events=events)
+        return self.connections.send(self.cluster[node], method, path, body, headers)
+
+    def call_etcd_gateway(self, method, path, body, headers, lines):
+        """With `lines`, that many messages of a stream are returned as one JSON array."""
+        with contextlib.closing(connect("http://" + self.variables["etcd"])) as connection:
+            connection.request(method, path, body, headers)
+            response = connection.getresponse()
+            if lines and response.status == 200:
+                content = json.dumps([json.loads(response.readline() or "null") for _ in range(lines)]).encode()
+            else:
+                content = response.read()
+        return Response(f"{method} {path}", response.status, response.headers, content)

@@ -2,6 +2,7 @@
 import csv
 import io
 import json
+import subprocess
 
 # For each media type whose content is not compared, bytes that show that the body is such a document.
 MARKERS = {
@@ -18,6 +19,10 @@ MARKERS = {
 def summary(content, media_type):
     """Whether a body is a document of its media type."""
     return {"matchesMediaType": MARKERS[media_type.split(";")[0]] in content[:1000]}
+
+
+def text(pdf):
+    return subprocess.run(["pdftotext", "-", "-"], input=pdf, capture_output=True, check=True).stdout.decode()
 
 
 def rows(content):

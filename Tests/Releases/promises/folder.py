@@ -7,6 +7,7 @@ import pathlib
 import secrets
 import tarfile
 
+from .books import Books, is_login
 from .deployment import deployed
 from .player import Player
 
@@ -65,6 +66,21 @@ class Folder:
             # `run` is part of every new name, so that none collides with a stored one.
             variables = {**self.start["variables"], "run": "r" + secrets.token_hex(4)}
             yield Player(deployment, variables), [(part, step) for part in parts for step in self.steps(part)]
+
+    @contextlib.contextmanager
+    def signed_in(self, programs):
+        """Starts the programs on the stored data. Yields a player that has the stored users' tokens."""
+        with self.upgraded(programs) as (player, _):
+            for step in filter(is_login, self.steps("stored")):
+                player.play(step)
+            yield player
+
+    @contextlib.contextmanager
+    def finalized(self, programs):
+        """Finalizes the upgrade. Yields a player, and the steps that read and continue the stored data."""
+        with self.signed_in(programs) as player:
+            Books(player).upgrade()
+            yield player, [("finalized", step) for step in self.steps("stored") + self.steps("pending")]
 
     @contextlib.contextmanager
     def restored(self, programs):

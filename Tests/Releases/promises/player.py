@@ -3,10 +3,10 @@
 A step is data:
 
     name      what it does, in a few words
-    request   {"method", "path", "headers"?, "body"? or "base64"?, "announced"?, "events"?, "signed"?}, or
+    request   {"method", "path", "headers"?, "body"? or "base64"?, "announced"?, "events"? or "lines"?, "signed"?}, or
     outbox    a message that the sandbox must receive (see sandbox.py), or
     run       a command line, with "input"? and "environment"?; with "serves", a node that is stopped once it is ready
-    node      which node is asked, or "sandbox"; 1 by default
+    node      which node is asked, or "sandbox"; 1 by default. Paths below /v3 go to the etcd gateway
     keep      variables for later steps: {"event": "/id", "version": "ETag"}, from the body or from a header field
     find      variables for later steps: the first group of a regular expression, searched in the body
     until     the step is repeated, three minutes at most, until the answer has this: {"/status": "succeeded"};
@@ -143,10 +143,9 @@ class Player:
     def send(self, node, request, headers, body):
         """Sends once more what a node has refused for the moment: 503 means that nothing was done."""
         end = time.monotonic() + REPEAT_SECONDS
+        limits = {name: request.get(name) for name in ("events", "lines")}
         while True:
-            response = self.deployment.send(
-                node, request["method"], request["path"], body, headers, events=request.get("events")
-            )
+            response = self.deployment.send(node, request["method"], request["path"], body, headers, **limits)
             if response.status != 503 or time.monotonic() > end:
                 return response
             time.sleep(0.1)

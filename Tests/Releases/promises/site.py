@@ -37,11 +37,11 @@ def differences(player, expected, stage):
 
 
 def breaks(player):
-    """Finalizes the upgrade. Returns what has changed, and a description of what was compared."""
+    """Yields for the upgrade. Returns what has changed, and a description of what was compared."""
     books = Books(player)
     expected = links(books)
     found = list(differences(player, expected, "before finalizing"))
-    books.upgrade()
+    yield
     found += differences(player, expected, "after finalizing")
     headers = {"Authorization": "Bearer " + player.variables["ada.token"], "Content-Type": "application/json"}
     made = player.send(1, {"method": "POST", "path": "/v1/events"}, headers, b'{"name": "Mine", "currency": "USD"}')

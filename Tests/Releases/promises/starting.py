@@ -99,7 +99,7 @@ def restore_target():
 
 def single_node(cluster="promises", partitions=4):
     values = settings("1", (*HTTP_TLS, *PEER_TLS, "cluster.peers"))
-    values |= {"cluster.id": cluster, "store.partitions": partitions}
+    values |= {"cluster.id": cluster, "store.partitions": partitions, "etcd.listen": "${etcd}"}
     arguments = [argument.replace("http2", "http1") for argument in sandbox.DEFINITION["arguments"]]
     return {
         "1": {"arguments": ["serve", *options(values)], "scheme": "http"},

@@ -14,7 +14,7 @@ class Story:
         asked = {"method": method, "path": path, "headers": {**fields, **(headers or {})}}
         if body is not None:
             asked["body"] = body
-        for option in ("announced", "base64", "events", "signed"):
+        for option in ("announced", "base64", "events", "lines", "signed"):
             if option in more:
                 asked[option] = more.pop(option)
         self.steps.append({"name": name, "request": asked, **more})

@@ -1,4 +1,5 @@
 """Lists the commands and options of the programs, from their help."""
+import functools
 import json
 import pathlib
 import subprocess
@@ -7,6 +8,7 @@ import subprocess
 COMMON = {"--help", "-h", "--version", "--generate-completion-script"}
 
 
+@functools.cache
 def commands(programs):
     """Returns the options of each command, as in {"galactl verify": [["--at"], ["--output", "-o"]]}."""
     found = {}

@@ -23,6 +23,12 @@ FREE_MEMBERS = {
     ("bankAccount", "warnings"): ("warnings", "needsOverride"),
     # A report's size depends on the renderer, and default reports get further columns.
     ("format", "percent"): ("bytes", "query"),
+    # So do imports. Their earliest date wrongly counts a known row that was once answered.
+    ("bookable", "warnings"): ("warnings", "earliestDate"),
+    # Measured in the background. Later releases count more.
+    ("quotaBytes", "usage"): ("usage",),
+    # Opaque.
+    ("cursor", "events"): ("cursor",),
     # A search goes on in the background.
     ("offers", "searchUntil"): ("offers",),
     # Random or timed, and so short that a part can be equal in both runs by chance.

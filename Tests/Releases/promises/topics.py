@@ -4,13 +4,20 @@ from . import (
     administration,
     charities,
     commands,
+    commitments,
+    credentials,
     debts,
     dinners,
     dispatch,
     donors,
+    etcd,
     guests,
+    imports,
+    invoices,
+    leases,
     meetings,
     money,
+    namespaces,
     notifications,
     operations,
     payments,
@@ -20,14 +27,17 @@ from . import (
     support,
     tickets,
     treasury,
+    year_end,
 )
 from .story import Story
 
 # The full backup and the split come between these two.
 EARLIER = (accounts, money, payments, tickets, notifications, store)
 LATER = (charities, guests, donors, meetings, support, dispatch, reports, security, debts, administration)
-# What `record.py --additions` records. They need none of the others.
-ADDED = (treasury, dinners)
+# What `record.py --additions` records. They need none of the others. The full backup comes between these two.
+ADDED_EARLIER = (treasury, dinners, invoices, namespaces, leases)
+ADDED_LATER = (imports, commitments, year_end, etcd, credentials)
+ADDED = ADDED_EARLIER + ADDED_LATER
 
 
 def story_of(*topics):

@@ -1,6 +1,6 @@
-"""Steps for a British charity's books: donor records, imports, receipts, Gift Aid, deposits and a closed month.
+"""Steps for a British charity's books: donor records, receipts, Gift Aid, deposits and a closed month.
 
-They create the users of dinners.py too: tess is the treasurer, and dora a donor.
+They create the users of the other added topics too: tess is the treasurer, and dora a donor.
 """
 from .actor import Actor
 from .money import gift
@@ -8,12 +8,9 @@ from .payments import DONATE, card
 
 TRUST = "/v1/organizations/${saved.trust}"
 AID = TRUST + "/gift-aid"
-# Only the closed month is read: later releases book further movements in an open one.
 NOVEMBER = "?from=2079-11-01&to=2079-11-30"
+DECEMBER = "?from=2079-12-01&to=2079-12-31"
 HOME = {"firstName": "Margaret", "lastName": "Okafor", "street": "2 Hill", "town": "Bath", "postalCode": "BA1 1AA"}
-HEADER = "Transaction ID,Name,Email,Amount,Date,Status,Refund Amount"
-ZOE = "TX-000001,Zoë Roth,zoe@example.org,50.00,2079-12-03,Paid,"
-IVO = "TX-000002,Ivo Berg,ivo@example.org,80.00,2079-12-04,Paid,30.00"
 # Later releases suggest further pairs.
 PROFILE = {"omit": ["/body/duplicates"]}
 # The gateway reports a fee in its own time.
@@ -32,28 +29,28 @@ def steps(story):
     tess("its cause", "POST /v1/events", cause, save="saved.roof")
     donors(tess)
     receipts(tess)
+    corrections(tess)
     month_end(tess)
     gift_aid(tess, dora)
-    imports(tess)
     tess.reads(TRUST + "/receipt-settings", TRUST + "/receipts", TRUST + "/donors", TRUST + "/donors?prefix=true&q=oka")
-    tess.reads(TRUST + "/gifts", TRUST + "/gifts?prefix=true&q=berg", **GIFTS)
+    tess.reads(TRUST + "/gifts", **GIFTS)
 
 
-def charity(owner, variable, name):
+def charity(owner, variable, name, **profile):
     path = f"/v1/organizations/${{{variable}}}"
     owner("a charity", "POST /v1/organizations", {"name": name}, save=variable)
     Actor(owner.story, "root")("it is approved", f"POST {path}/approve")
     owner("its profile", f"PUT {path}/profile", {
         "slug": variable.removeprefix("saved.") + "-${run}", "address": "1 Mill Lane\nBath", "country": "GB",
-        "registrationNumber": "1234567", "timeZone": "Europe/London", "currency": "GBP", "color": "#163f4b",
+        "registrationNumber": "1234567", "timeZone": "Europe/London", "currency": "GBP", "color": "#163f4b", **profile,
     })
     owner.reads(path + "/profile")
 
 
-def cheque(tess, name, amount, date, **donor):
+def record_gift(tess, name, amount, date, **more):
     """Keeps the gift in `saved.NAME`, its donor in `saved.NAMEDonor`, and its receipt in `saved.NAMEReceipt`."""
-    body = {"eventId": "${saved.roof}", "amount": amount, "date": date, "method": "cheque", "reference": name, **donor}
-    tess("a cheque", f"POST {TRUST}/offline-gifts", body, name, save="saved." + name,
+    body = {"eventId": "${saved.roof}", "amount": amount, "date": date, "method": "cheque", "reference": name, **more}
+    tess("an offline gift", f"POST {TRUST}/offline-gifts", body, name, save="saved." + name,
          keep={f"saved.{name}Donor": "/contactId"})
     # A job would number the receipts in any order.
     tess("its receipt", f"GET {TRUST}/gifts/${{saved.{name}}}/receipt", keep={f"saved.{name}Receipt": "/number"})
@@ -61,9 +58,9 @@ def cheque(tess, name, amount, date, **donor):
 
 def donors(tess):
     margaret = {"name": "Margaret Okafor", "firstName": "Margaret", "lastName": "Okafor", "email": "m@example.org"}
-    cheque(tess, "first", 20000, "2079-11-05", donor=margaret)
-    cheque(tess, "second", 4000, "2079-11-12", donor={"name": "Peggy Hale", "address": "2 Hill\nBath"})
-    cheque(tess, "third", 75000, "2079-11-20", donor={"name": "Sample Tools Ltd", "company": True})
+    record_gift(tess, "first", 20000, "2079-11-05", donor=margaret)
+    record_gift(tess, "second", 4000, "2079-11-12", donor={"name": "Peggy Hale", "address": "2 Hill\nBath"})
+    record_gift(tess, "third", 75000, "2079-11-20", donor={"name": "Sample Tools Ltd", "company": True})
     donor = TRUST + "/donors/${saved.firstDonor}"
     tess("a donor is corrected", "PATCH " + donor, {"address": "2 Hill\nBath BA1 1AA", "allowContact": True}, **PROFILE)
     tess("two records are one person", f"POST {donor}/merge", {"donorId": "${saved.secondDonor}"}, **PROFILE)
@@ -78,6 +75,16 @@ def receipts(tess):
     tess("one is mailed", f"POST {TRUST}/receipts/${{saved.firstReceipt}}/resend", None, "resend")
     tess.story.receives("it arrives", "mail", to="m@example.org", contains=["Otter Valley Trust"])
     tess.reads(receipt, receipt + "/paper", TRUST + "/gifts/${saved.third}/receipt")
+
+
+def corrections(tess):
+    tess("the first day of the books", f"PUT {TRUST}/books/first-day", {"firstDay": "2079-11-01"})
+    record_gift(tess, "history", 2500, "2079-10-10", donor={"name": "Owen Price"})
+    record_gift(tess, "refunded", 9000, "2079-11-21", method="transfer", contactId="${saved.historyDonor}")
+    refunded = TRUST + "/offline-gifts/${saved.refunded}"
+    tess("a part is paid back", f"POST {refunded}/refunds", {"amount": 1000, "date": "2079-12-02"}, "refund")
+    tess.reads(TRUST + "/gifts/${saved.refunded}/receipt", refunded, TRUST + "/offline-gifts/${saved.history}")
+    tess.reads(TRUST + "/books/first-day")
 
 
 def month_end(tess):
@@ -114,44 +121,13 @@ def gift_aid(tess, dora):
     dora.reads("/v1/users/me/gift-aid-declarations")
 
 
-def upload(tess, name, variable, *rows):
-    tess(name, f"POST {TRUST}/imports?eventId=${{saved.roof}}", "\n".join([HEADER, *rows, ""]),
-         headers={"Content-Type": "text/csv"}, save=variable)
-
-
-def finish(tess, variable, verb="confirm", status="done"):
-    one = f"/v1/imports/${{{variable}}}"
-    tess(verb, f"POST {one}/{verb}")
-    tess.waits("it is " + status, one, {"/status": status})
-
-
-def imports(tess):
-    upload(tess, "an export", "saved.import", ZOE, IVO, "TX-000003,Al Noor,al@example.org,9.00,2079-12-05,Failed,")
-    finish(tess, "saved.import")
-    upload(tess, "the wrong file", "saved.mistake", "TX-000004,Kit Marsh,kit@example.org,10.00,2079-12-06,Paid,")
-    finish(tess, "saved.mistake")
-    upload(tess, "one stays a preview", "saved.preview", "TX-000005,Una Lind,una@example.org,12.50,2079-12-07,Paid,",
-           "TX-000006,Una Lind,una@example.org,-2.50,2079-12-08,Refunded,")
-    tess.reads("/v1/imports/${saved.import}", "/v1/imports/${saved.preview}/rows", TRUST + "/imports")
-
-
-def undo_mistake(story):
-    """Deletes rows, for a checkpoint."""
-    finish(Actor(story, "tess"), "saved.mistake", "undo", "undone")
-
-
 def resume(story):
     """Continues the stored books."""
     tess = Actor(story, "tess")
-    finish(tess, "saved.preview")
-    upload(tess, "a later export corrects an amount", "later", ZOE.replace("50.00", "55.00"), IVO)
-    finish(tess, "later")
-    tess("the corrected gift", f"GET {TRUST}/gifts?prefix=true&q=roth", **GIFTS)
-    finish(tess, "saved.import", "undo", "undone")
-    cheque(tess, "late", 1500, "2079-11-28", contactId="${saved.firstDonor}")
+    record_gift(tess, "late", 1500, "2079-11-28", contactId="${saved.firstDonor}")
     closed_month(tess)
     tess("the excluded gift may be claimed", f"DELETE {AID}/exclusions/${{saved.second}}")
     tess("no gift is claimed twice", f"GET {AID}/next-claim")
-    tess("the merge is undone", f"POST {TRUST}/donors/${{saved.firstDonor}}/separate",
-         {"donorId": "${saved.secondDonor}"}, **PROFILE)
-    tess("what remains", f"GET {TRUST}/gifts", **GIFTS)
+    tess("the stored claim is paid", f"PUT {AID}/claims/${{saved.claim}}/payment",
+         {"amount": 6500, "date": "2080-01-01"})
+    tess("a refund is removed", f"POST {TRUST}/offline-gifts/${{saved.refunded}}/remove-refund", {}, "unrefund")
