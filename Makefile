@@ -6,7 +6,8 @@ SEEDS ?= 1..100000
 SIM_SEEDS ?= 1..2000
 TIME ?= 60
 # Build the tested versions of all Swift packages. The examples get ranges, as any dependent package does.
-export GALA_PIN_VERSIONS = 1
+# The name must not begin with GALA_, because the server refuses such a variable unless it is a setting.
+export PIN_GALA_PACKAGES = 1
 # The one optimized build: `run`, `test` and `package` share it.
 SWIFT_RELEASE = SWIFT='$(SWIFT)' Toolchain/release.sh
 TRIAL = Tests/EndToEnd/run.py
@@ -243,14 +244,14 @@ example: packages # build and run a program that uses the libraries through a gi
 	rm -rf .build/example/gala.git .build/example/data Examples/Library/Package.resolved
 	git init -q --bare .build/example/gala.git
 	git push -q .build/example/gala.git HEAD:refs/heads/main
-	cd .build/example && GALA_PIN_VERSIONS= GALA_URL="file://$(CURDIR)/.build/example/gala.git" \
+	cd .build/example && PIN_GALA_PACKAGES= GALA_URL="file://$(CURDIR)/.build/example/gala.git" \
 		$(SWIFT) run --package-path "$(CURDIR)/Examples/Library" --scratch-path "$(CURDIR)/.build/example/build"
 
 example-client: programs # build a program that uses the Swift client through a git URL, and run it while nodes fail
 	rm -rf .build/example-client/gala.git Examples/Client/Package.resolved
 	git init -q --bare .build/example-client/gala.git
 	git push -q .build/example-client/gala.git HEAD:refs/heads/main
-	GALA_PIN_VERSIONS= GALA_URL="file://$(CURDIR)/.build/example-client/gala.git" \
+	PIN_GALA_PACKAGES= GALA_URL="file://$(CURDIR)/.build/example-client/gala.git" \
 		$(SWIFT) build --package-path Examples/Client --scratch-path .build/example-client/build
 	Tests/EndToEnd/run.py swift-client --example .build/example-client/build/debug/Example
 

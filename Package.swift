@@ -413,7 +413,7 @@ enum Build: String {
 
     /// The Makefile builds exactly the tested versions of all packages. A package that depends on Gala gets ranges, so
     /// that it can take their fixes.
-    static let pinsVersions = Context.environment["GALA_PIN_VERSIONS"] == "1"
+    static let pinsVersions = Context.environment["PIN_GALA_PACKAGES"] == "1"
 
     static let language: [SwiftSetting] = [
         .swiftLanguageMode(.v6),

@@ -28,7 +28,7 @@ clang=${CC:-$toolchain/bin/clang}
 
 # SwiftPM plans the whole build again if the environment changes, so it must not see what differs between make's targets.
 unset MAKEFLAGS MAKELEVEL MAKEOVERRIDES MFLAGS
-GALA_BUILD=$runtime GALA_PIN_VERSIONS=1 exec $swift "$command" -c release \
+GALA_BUILD=$runtime PIN_GALA_PACKAGES=1 exec $swift "$command" -c release \
     -Xswiftc -driver-use-frontend-path -Xswiftc "$overlay/bin/swift-frontend" \
     -Xswiftc -no-emit-module-separately-wmo -Xswiftc -use-ld=lld \
     -Xcxx -gline-tables-only -Xcxx -include-pch -Xcxx "$overlay/precompiled.pch" "$@"

@@ -11,10 +11,10 @@ import targets
 
 def violations() -> Iterator[str]:
     for pins, expected in (("1", "exact"), ("", "range")):
-        for dependency in targets.package(GALA_PIN_VERSIONS=pins)["dependencies"]:
+        for dependency in targets.package(PIN_GALA_PACKAGES=pins)["dependencies"]:
             (source,) = dependency["sourceControl"]
             if expected not in source["requirement"]:
-                yield f"With GALA_PIN_VERSIONS={pins}, {source['identity']} requires {source['requirement']}"
+                yield f"With PIN_GALA_PACKAGES={pins}, {source['identity']} requires {source['requirement']}"
 
 
 if __name__ == "__main__":
