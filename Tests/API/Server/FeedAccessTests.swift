@@ -4,7 +4,6 @@ import HTTPTypes
 import HummingbirdTesting
 import KVStore
 import ModelStore
-import TestAssertions
 import Testing
 
 @testable import API
@@ -32,14 +31,14 @@ import Testing
                 }
                 let headers = "Host: a\r\nAuthorization: \(max.authorization)\r\n\r\n"
                 try await connection.send("GET /v1/organizations/\(id)/dashboard/feed HTTP/1.1\r\n" + headers)
-                expect(try await receive(#""events":[]}"#).contains("event: dashboard"))
+                #expect(try await receive(#""events":[]}"#).contains("event: dashboard"))
                 let draft = #"{"name": "A", "currency": "USD", "capacity": 7, "organizationId": "\#(id)"}"#
                 _ = try await client.send(.post, "/v1/events", as: olga, body: draft)
-                expect(try await receive(#""openRefunds":0}"#).contains(#""available":7"#))
+                #expect(try await receive(#""openRefunds":0}"#).contains(#""available":7"#))
                 _ = try await client.send(.put, member, as: olga, body: #"{"role": "member"}"#)
-                expect(try await connection.receive(until: "\r\n0\r\n\r\n").hasSuffix("\r\n0\r\n\r\n"))
+                #expect(try await connection.receive(until: "\r\n0\r\n\r\n").hasSuffix("\r\n0\r\n\r\n"))
             }
-            expect(try await client.send(.get, "/v1/organizations/\(id)/dashboard", as: max).status == 403)
+            #expect(try await client.send(.get, "/v1/organizations/\(id)/dashboard", as: max).status == 403)
         }
     }
 
@@ -59,7 +58,7 @@ import Testing
                 let credentials = "Authorization: \(olga.authorization)\r\nCookie: gala=\(browser.session ?? "")"
                 try await connection.send("GET \(path) HTTP/1.1\r\nHost: a\r\n\(credentials)\r\n\r\n")
                 try await connection.receiveSome()
-                expect(try await client.send(.delete, "/v1/users/\(olga.id)/sessions").status == 204)
+                #expect(try await client.send(.delete, "/v1/users/\(olga.id)/sessions").status == 204)
                 let response = try await connection.receive(until: "\r\n0\r\n\r\n")
                 #expect(response.hasPrefix("HTTP/1.1 200") && response.hasSuffix("\r\n0\r\n\r\n"))
             }
@@ -101,8 +100,8 @@ import Testing
             }
             #expect(live.map(\.text) == ["one", "two"])
             let id = try #require(live.first?.id)
-            expect(try await events(scene.jo, after: id).map(\.id) == [live.last?.id])
-            expect(try await events(scene.gil, after: id).map(\.text) == ["secret", "two"])
+            #expect(try await events(scene.jo, after: id).map(\.id) == [live.last?.id])
+            #expect(try await events(scene.gil, after: id).map(\.text) == ["secret", "two"])
         }
     }
 }
