@@ -12,7 +12,7 @@ struct UnrecognizedResponse: Error, CustomStringConvertible {
     /// Returns nil if the caller can rely on the response's status.
     init?(_ response: ClusterConnection.Response, path: String) {
         guard response.status >= 300, !Self.probePaths.contains(where: { path.hasPrefix($0) }) else { return nil }
-        // Whoever refuses a body for its size has not passed all of it on, and will refuse it again.
+        // A proxy that responds with 413 has not forwarded the whole body, and would reject a retry too.
         guard response.status != 413 else { return nil }
         guard ClientError(problem: response.body, status: response.status).code == .invalidResponse else { return nil }
         description = "status \(response.status), which is not a response of Gala's"
