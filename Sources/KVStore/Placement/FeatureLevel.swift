@@ -13,6 +13,7 @@
 /// | 3 | hosted checkout, reconciliation, debts, confirmed addresses, second factors, moderation, erasure |
 /// | 4 | primary commits, declared tables, donor records, receipts, books, dinners, the continuous backup |
 /// | 5 | namespaces, API keys, feeds of every write, reverse scans |
+/// | 6 | not yet released: see docs/internals/feature-levels.md |
 ///
 /// Levels 1 to 5 are released, so their formats are fixed. A new format belongs to level 6.
 public struct FeatureLevel: Hashable, Comparable, Sendable, ExpressibleByIntegerLiteral, CustomStringConvertible {
@@ -22,7 +23,7 @@ public struct FeatureLevel: Hashable, Comparable, Sendable, ExpressibleByInteger
     /// The level of the first release, and of any node that advertises no levels.
     public static let first: FeatureLevel = 1
     /// The newest level that this program supports.
-    public static let newest: FeatureLevel = 5
+    public static let newest: FeatureLevel = 6
     /// The level from which a primary commits without preparing, prepared parts are packed, and cleanup is batched.
     static let primaryCommits: FeatureLevel = 4
     /// The level of the key-value service, and of the requests between nodes that it needs.
