@@ -1,4 +1,4 @@
-"""Reads an unencrypted history as docs/operating/backup.md describes it, without galactl."""
+"""Reads an unencrypted history as docs/internals/backup-files.md describes it, without galactl."""
 
 import json
 import subprocess
