@@ -24,20 +24,18 @@ bench-night: programs # measure 1,000 guests who give by card within a minute, w
 	Benchmarks/HTTP/night.py $(OPTIONS)
 
 bench-targets: bench-programs # measure all performance targets beside etcd, PostgreSQL and the latest release
-	@$(MAKE) --no-print-directory packages MORE_PACKAGES="nginx openssl etcd-server postgresql-15 golang-go golang-etcd-server-dev"
+	@$(MAKE) --no-print-directory packages MORE_PACKAGES="nginx openssl postgresql-15"
 	$(SWIFT_RELEASE) build --product bench-users
 	old=$(or $(OLD),$$(Tests/Nightly/previous-release.sh)) && \
 		Benchmarks/HTTP/targets.py --old "$$old" $(if $(SHORT),--short) $(OPTIONS)
 
-bench-http: bench-programs # benchmark puts and gets over HTTP, compared with etcd's JSON gateway if it is installed
+bench-http: bench-programs # benchmark puts and gets over HTTP, compared with etcd's JSON gateway
 	Benchmarks/HTTP/throughput.py $(OPTIONS)
 
 bench-namespaces: programs # benchmark keys, watches, locks and leases in a namespace, beside etcd through gRPC
-	@$(MAKE) --no-print-directory packages MORE_PACKAGES="etcd-server golang-go golang-etcd-server-dev"
 	Benchmarks/HTTP/namespaces.py $(OPTIONS)
 
 bench-gateway: programs # benchmark the etcd gateway beside etcd's own, with the same client
-	@$(MAKE) --no-print-directory packages MORE_PACKAGES="etcd-server golang-go golang-etcd-server-dev"
 	Benchmarks/HTTP/etcd_gateway.py $(OPTIONS)
 
 bench-donations: bench-programs # benchmark donations over HTTP, compared with PostgreSQL if it is installed

@@ -16,7 +16,6 @@ import json
 import pathlib
 import re
 import resource
-import shutil
 import statistics
 import subprocess
 import sys
@@ -29,7 +28,6 @@ from clusters import untyped_donations, untyped_peers
 
 FIRST_PORT = 27_700
 PROGRAM = peers.ROOT / ".build/kvload/kvload"
-DEBIAN_GO_PATH = pathlib.Path("/usr/share/gocode")
 PARTS = ("keys", "watch", "locks", "memory")
 # The first byte of the namespaces' rows, and of the operators' keys.
 NAMESPACE_KEYS, OPERATOR_KEYS = "04", "01"
@@ -93,12 +91,10 @@ def etcd_target() -> Iterator[Target]:
 
 
 def build_generator() -> None:
-    if not (shutil.which("go") and (DEBIAN_GO_PATH / "src/go.etcd.io/etcd/clientv3").exists()):
-        raise peers.Trouble("the load generator needs: apt-get install golang-go golang-etcd-server-dev")
-    environment = untyped_peers.environment() | {"GO111MODULE": "off", "GOPATH": str(DEBIAN_GO_PATH)}
-    sources = pathlib.Path(__file__).resolve().with_name("kvload")
-    if subprocess.call(["go", "build", "-o", str(PROGRAM), "."], cwd=sources, env=environment):
-        raise peers.Trouble("the load generator does not compile")
+    try:
+        untyped_peers.tools.go("build", "-o", PROGRAM, ".", directory=pathlib.Path(__file__).with_name("kvload"))
+    except subprocess.CalledProcessError as error:
+        raise peers.Trouble("the load generator cannot be built") from error
 
 
 class Measurement:

@@ -27,8 +27,7 @@ from typing import Any
 import peers
 from clusters import untyped_donations, untyped_peers
 
-sys.path.append(str(peers.ROOT / "Tests/EndToEnd"))
-# These modules have no type annotations.
+# peers has put these modules on the path. They have no type annotations.
 harness: Any = importlib.import_module("harness")
 appeals: Any = importlib.import_module("Night.appeal")
 

@@ -1,10 +1,11 @@
-"""The two local three-node clusters that the benchmarks compare: Gala, and Debian's etcd.
+"""The two local three-node clusters that the benchmarks compare: Gala, and Debian's etcd 3.5.
 
 Both run with their default settings, store data on the same disk, and speak HTTP with JSON or raw bytes. A peer starts
 its nodes, injects faults into them, and builds read and write requests for its own API.
 """
 import base64
 import http.client
+import importlib
 import json
 import os
 import pathlib
@@ -16,6 +17,9 @@ import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 NODES = (1, 2, 3)
+
+sys.path.append(str(ROOT / "Tests/EndToEnd"))
+tools = importlib.import_module("harness.tools")
 
 
 class Trouble(Exception):
@@ -250,8 +254,10 @@ class Etcd(Peer):
 
     def __init__(self):
         super().__init__()
-        if not shutil.which("etcd"):
-            raise Trouble("etcd is not installed: apt-get install etcd-server")
+        try:
+            self.program = str(tools.etcd() / "etcd")
+        except (tools.Failed, OSError, subprocess.CalledProcessError) as error:
+            raise Trouble(f"etcd cannot be downloaded: {error}") from error
 
     def peer_port(self, node):
         return 22380 + node
@@ -260,7 +266,7 @@ class Etcd(Peer):
         cluster = ",".join(f"n{other}=http://127.0.0.1:{self.peer_port(other)}" for other in NODES)
         client, peer = f"http://127.0.0.1:{self.port(node)}", f"http://127.0.0.1:{self.peer_port(node)}"
         return [
-            "etcd", "--name", f"n{node}", "--data-dir", str(self.directory / f"data{node}"),
+            self.program, "--name", f"n{node}", "--data-dir", str(self.directory / f"data{node}"),
             "--listen-client-urls", client, "--advertise-client-urls", client, "--listen-peer-urls", peer,
             "--initial-advertise-peer-urls", peer, "--initial-cluster", cluster, "--initial-cluster-token", "bench",
             "--initial-cluster-state", "new" if is_first else "existing",
@@ -311,7 +317,7 @@ class Etcd(Peer):
         return base64.b64encode(data).decode()
 
     def version(self):
-        output = subprocess.run(["etcd", "--version"], capture_output=True, text=True).stdout
+        output = subprocess.run([self.program, "--version"], capture_output=True, text=True).stdout
         return output.split("\n")[0].split(":")[-1].strip()
 
 

@@ -11,6 +11,7 @@ import subprocess
 import time
 
 from harness import Failed, say
+from harness.tools import debian_mirror
 
 
 def run(*command, **options):
@@ -19,20 +20,6 @@ def run(*command, **options):
     if result.returncode != 0:
         raise Failed(f"{' '.join(command)}\n{result.stdout[-2000:]}{result.stderr[-2000:]}")
     return result.stdout
-
-
-def mirror():
-    """The mirror that this machine installs from."""
-    lines = run("apt-get", "indextargets", "--format", "$(REPO_URI) $(CODENAME) $(COMPONENT)", "Created-By: Packages")
-    codename = next(
-        line.split("=")[1].strip('"') for line in pathlib.Path("/etc/os-release").read_text().splitlines()
-        if line.startswith("VERSION_CODENAME=")
-    )
-    for line in lines.splitlines():
-        uri, suite, component = line.split()
-        if (suite, component) == (codename, "main"):
-            return uri
-    raise Failed(f"apt has no mirror of {codename}")
 
 
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root", "LC_ALL": "C", "DEBIAN_FRONTEND": "noninteractive"}
@@ -46,7 +33,7 @@ def make_base(directory, suite, *packages):
     draft = directory.with_suffix(".draft")
     shutil.rmtree(draft, ignore_errors=True)
     include = [f"--include={','.join(packages)}"] if packages else []
-    run("debootstrap", "--variant=minbase", *include, suite, str(draft), mirror())
+    run("debootstrap", "--variant=minbase", *include, suite, str(draft), debian_mirror())
     return draft.rename(directory)
 
 
