@@ -35,6 +35,9 @@ struct Row {
 protocol EntrySource {
     func get(_ key: [UInt8]) async throws(TransactionError) -> StoredEntry?
     func scan(_ range: KeyRange, limit: Int) async throws(TransactionError) -> EntryPage
+    func get(_ keys: [[UInt8]], valueBytes: Int) async throws(TransactionError) -> [StoredEntry?]
+    func scan(_ range: KeyRange, _ limit: ScanLimit) async throws(TransactionError) -> EntryPage
+    func size(of range: KeyRange) async throws(TransactionError) -> RangeSize
 }
 
 extension Snapshot: EntrySource {}
@@ -45,11 +48,12 @@ extension EntrySource {
     func scanPages(
         _ range: KeyRange,
         limit: Int = 1_000,
+        valueBytes: Int? = nil,
         _ body: ([EntryPage.Entry]) async throws -> Bool
     ) async throws {
         var next: [UInt8]? = range.lower
         while let from = next {
-            let page = try await scan(KeyRange(from, range.upper), limit: limit)
+            let page = try await scan(KeyRange(from, range.upper), ScanLimit(entries: limit, valueBytes: valueBytes))
             guard try await body(page.entries) else { return }
             next = page.next
         }
@@ -67,13 +71,9 @@ extension EntrySource {
 }
 
 extension Snapshot {
-    /// Returns the versions of keys. It reads few at a time, because their values may be large.
+    /// Returns the versions of keys, without reading their values.
     func versions(of keys: [[UInt8]]) async throws -> [Timestamp?] {
-        var versions: [Timestamp?] = []
-        for start in stride(from: 0, to: keys.count, by: 64) {
-            versions += try await get(Array(keys[start...].prefix(64))).map { $0?.version }
-        }
-        return versions
+        try await get(keys, valueBytes: 0).map { $0?.version }
     }
 }
 

@@ -62,6 +62,9 @@ struct FuzzRequests: FuzzTarget {
             .timestamps(count: 3, clock: 1_000, hasTime: true, term: Term(4)),
             .read(keys: [[1], [2, 3]], at: Timestamp(8), attempt: id), .read(keys: [], at: nil, attempt: nil),
             .scan(KeyRange([1], [9]), at: Timestamp(8), limit: ScanLimit(entries: 10, bytes: 1_000)),
+            .read(keys: [[1]], at: Timestamp(8), attempt: nil, valueBytes: 25),
+            .scan(KeyRange([1], [9]), at: Timestamp(8), limit: ScanLimit(entries: 10, valueBytes: 25)),
+            .scan(KeyRange([1], [9]), at: Timestamp(8), limit: .counting),
             .commitOnce(once), .prepare(prepare), .commit(commit),
             .resolve(id, anchor: [5], .committed(Timestamp(9))), .resolve(id, anchor: [5], .rolledBack),
             .decide(id, primary: [5], mustEnd: true), .settle(id, primary: [5]), .changes(changes),
@@ -76,6 +79,7 @@ struct FuzzRequests: FuzzTarget {
         let page = EntryPage(entries: [.init(key: [1], entry: value), .init(key: [2], entry: counter)], next: [3])
         return [
             .timestamps(first: Timestamp(7)), .entries([value, nil, counter]), .page(page), .outcome(.done),
+            .entries([value.truncated(to: 1)]), .page(page.projected(by: .counting)),
             .expired, .moved(to: NodeID(2), mayHappen: true), .moved(to: nil, mayHappen: false), .died(key: [1]),
             .timedOut(key: [1, 2]), .overloaded, .diskFull, .invalid(FieldError("a field", "has a rule")), .tooOld,
             .unreadable("a row is damaged"),

@@ -23,25 +23,27 @@ package struct KeyStore: Sendable {
 
     /// Returns a page of a selection. It may be short, or even empty, and still have a successor.
     ///
-    /// - Parameter cursor: ``KeyPage/next`` of the previous page. Pass that page's timestamp too.
+    /// - Parameters:
+    ///   - cursor: ``KeyPage/next`` of the previous page. Pass that page's timestamp too.
+    ///   - keysOnly: Whether the values are empty. Counters keep their sums.
     package func list(
         _ selection: KeySelection,
         at timestamp: Timestamp? = nil,
         cursor: [UInt8]? = nil,
         isReversed: Bool = false,
-        limit: Int = KeyValueLimits.pageEntries
+        limit: Int = KeyValueLimits.pageEntries,
+        keysOnly: Bool = false
     ) async throws -> KeyPage {
         guard !isReversed || database.level >= .namespaces else { throw ServiceError.upgradeNotFinished }
         let range = try scope.stored(selection)
         return try await admitted {
             let snapshot = try await snapshot(at: timestamp)
             var page = EntryPage(entries: [], next: cursor.map { scope.base + $0 })
-            // A scan skips only so many deleted keys.
+            let scanLimit = ScanLimit(entries: limit, valueBytes: keysOnly ? 0 : nil, isReversed: isReversed)
+            // A scan passes only so many deleted keys that its leader has not seen before.
             for _ in 0..<8 {
-                page =
-                    try await isReversed
-                    ? snapshot.scanReversed(range.clamped(from: nil, upTo: page.next), limit: limit)
-                    : snapshot.scan(range.clamped(from: page.next, upTo: nil), limit: limit)
+                let rest = range.clamped(from: isReversed ? nil : page.next, upTo: isReversed ? page.next : nil)
+                page = try await snapshot.scan(rest, scanLimit)
                 if !page.entries.isEmpty || page.next == nil { break }
             }
             return KeyPage(

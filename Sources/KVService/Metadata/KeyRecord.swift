@@ -8,6 +8,8 @@ package import KVStore
 package struct KeyRecord: Hashable, Sendable {
     package let key: [UInt8]
     package var value: [UInt8]
+    /// The number of bytes that the read has left out of ``value``.
+    package let omittedBytes: Int
     /// The first write since the key was last absent.
     package let created: Timestamp
     /// The last write. A transaction sees its own writes at ``Timestamp/max``.
@@ -27,6 +29,7 @@ package struct KeyRecord: Hashable, Sendable {
         }
         let (created, lease) = (UInt64(bytes: row[1..<9]), UInt64(bytes: row[17..<25]))
         self.key = key
+        omittedBytes = entry.omittedBytes
         value = Array(row[Self.envelopeBytes...])
         self.created = created == 0 ? entry.version : Timestamp(created)
         modified = entry.version

@@ -7,7 +7,7 @@ package final class RecordTransaction {
     private let transaction: Transaction
     /// Never iterated.
     private var leases: [LeaseID: Lease] = [:]
-    private var mostScans = 0
+    private var mostKeys = 0
     /// Whether it has put or deleted a key.
     package private(set) var hasWrites = false
     fileprivate private(set) var added = (rows: 0, bytes: 0)
@@ -25,21 +25,39 @@ package final class RecordTransaction {
         return try await source(at: past).get(row).map { try KeyRecord(key: key, $0) }
     }
 
-    /// Passes all keys of a selection to `body`, in order, a page at a time.
+    /// Passes the first keys of a selection to `body`, in order, a page at a time.
+    ///
+    /// - Parameter keysOnly: Whether the records have their metadata, but empty values.
     package func scan(
         _ selection: KeySelection,
         at past: Timestamp? = nil,
+        limit: Int = .max,
+        keysOnly: Bool = false,
         _ body: ([KeyRecord]) throws -> Void
     ) async throws {
         let (range, scope) = (try view.scope.stored(selection), view.scope)
         if range.isEmpty { return }
-        var scans = 0
-        try await source(at: past).scanPages(range) { page in
-            scans += 1
-            try body(page.map { try KeyRecord(key: Array($0.key[scope.base.count...]), $0.entry) })
-            return true
+        let source = try await source(at: past)
+        let valueBytes = keysOnly ? KeyRecord.envelopeBytes : nil
+        var next: [UInt8]? = range.lower
+        var left = limit
+        while let lower = next, left > 0 {
+            let scanLimit = ScanLimit(entries: min(left, KeyValueLimits.pageEntries), valueBytes: valueBytes)
+            let page = try await source.scan(KeyRange(lower, range.upper), scanLimit)
+            try body(page.entries.prefix(left).map { try KeyRecord(key: Array($0.key[scope.base.count...]), $0.entry) })
+            left -= page.entries.count
+            next = page.next
         }
-        if past == nil { mostScans = max(mostScans, scans) }
+        if past == nil { mostKeys = max(mostKeys, limit - left) }
+    }
+
+    /// Counts the keys of a selection. The sizes are those of the caller's keys and values.
+    package func size(of selection: KeySelection, at past: Timestamp? = nil) async throws -> RangeSize {
+        var size = try await source(at: past).size(of: view.scope.stored(selection))
+        size.keyBytes -= size.keys * view.scope.base.count
+        size.valueBytes -= size.keys * KeyRecord.envelopeBytes
+        if past == nil { mostKeys = max(mostKeys, size.keys) }
+        return size
     }
 
     /// Makes the transaction commit only if the lease exists.
@@ -81,8 +99,9 @@ package final class RecordTransaction {
             _ = try await start()
             return
         }
-        guard mostScans <= TransactionPlan.maxScans else {
-            throw ServiceError(.limitExceeded, "A transaction that writes reads at most about 16,000 keys of a range.")
+        // A replica that has just started validates a range by reading it.
+        guard mostKeys <= 16_000 else {
+            throw ServiceError(.limitExceeded, "A transaction that writes reads at most 16,000 keys of a range.")
         }
         guard transaction.operationCount <= TransactionLimits.operations else {
             throw TransactionPlan.tooManyOperations

@@ -87,11 +87,27 @@ final class ChangeJournal {
     /// Returns nil unless the journal has all of a partition's writes after a timestamp.
     func excerpt(of partition: PartitionID, after: Timestamp) -> Excerpt? {
         guard let floor = floors[partition], after >= max(floor, evicted) else { return nil }
-        return Excerpt(chunks: (sealed + [current]).filter { $0.newest > after }, partition: partition, after: after)
+        var chunks = sealed.indices.filter { sealed[$0].newest > after }.map { sealed[$0] }
+        if current.newest > after { chunks.append(current) }
+        return Excerpt(chunks: chunks, partition: partition, after: after)
     }
 }
 
 extension ChangeJournal.Excerpt {
+    /// The size of the records that a search passes.
+    var sizeBytes: Int { chunks.reduce(0) { $0 + $1.bytes.count } }
+
+    /// Returns the smallest written key in any of the ranges.
+    func firstKey(in ranges: [KeyRange]) -> [UInt8]? {
+        guard let some = ranges.first else { return nil }
+        var first: [UInt8]?
+        forEachWrite(in: ranges.reduce(some) { $0.hull(with: $1) }) { key, _ in
+            if let first, KeyOrder.compare(first, key) <= 0 { return }
+            if ranges.contains(where: { $0.contains(key) }) { first = key }
+        }
+        return first
+    }
+
     func forEachWrite(in range: KeyRange, _ body: ([UInt8], Timestamp) -> Void) {
         for chunk in chunks {
             chunk.bytes.withUnsafeBytes { bytes in

@@ -43,23 +43,14 @@ struct AppliedContents: PartitionContents {
 
     func anchor(of attempt: TransactionID) -> [UInt8]? { machine.intents.anchor(of: attempt) }
 
-    func read(_ keys: [[UInt8]], at timestamp: Timestamp?) -> PartitionResponse {
+    func read(_ keys: [[UInt8]], at timestamp: Timestamp?, valueBytes: Int?) -> PartitionResponse {
         guard keys.allSatisfy({ machine.facts.owns($0) }) else { return .outcome(.wrongPartition(epoch: epoch)) }
         do throws(StateMachineError) {
-            var entries: [StoredEntry?] = []
-            entries.reserveCapacity(keys.count)
-            var bytes = 0
-            for key in keys where bytes < WireLimits.readBytes {
-                let entry: StoredEntry?
-                if let timestamp {
-                    entry = try machine.entry(of: key, at: timestamp)
-                } else {
-                    entry = try machine.latest(of: key)
-                }
-                entries.append(entry)
-                bytes += entry?.sizeBytes ?? 0
+            return try .reading(keys, maxBytes: ReadBudget.loopBytes) { key throws(StateMachineError) in
+                guard let timestamp else { return try machine.latest(of: key)?.truncated(to: valueBytes) }
+                guard let valueBytes else { return try machine.entry(of: key, at: timestamp) }
+                return try machine.entry(of: key, at: timestamp, valueBytes: valueBytes)
             }
-            return .entries(entries)
         } catch {
             return response(to: error)
         }
@@ -68,8 +59,10 @@ struct AppliedContents: PartitionContents {
     func scan(_ range: KeyRange, at timestamp: Timestamp, limit: ScanLimit) -> PartitionResponse {
         guard machine.facts.owns(range) else { return .outcome(.wrongPartition(epoch: epoch)) }
         do throws(StateMachineError) {
-            let limit = limit.reduced(entries: limit.entries, bytes: min(limit.bytes, WireLimits.readBytes))
-            return .page(try machine.entries(in: range, at: timestamp, limit: limit))
+            let budget = loop.map { ReadBudget.loop(for: limit, maxEntries: $0.options.transactions.loopScanEntries) }
+            return .page(
+                try machine.entries(in: range, at: timestamp, limit: limit.forOneResponse, budget: budget ?? .unlimited)
+            )
         } catch {
             return response(to: error)
         }
@@ -117,6 +110,30 @@ extension IntentMode {
 }
 
 extension PartitionResponse {
+    /// Reads as many keys as fit in one response.
+    ///
+    /// - Parameters:
+    ///   - first: The entries of the first keys, which have been read already.
+    ///   - maxBytes: Limits the size of the values that are read, including their omitted parts.
+    static func reading(
+        _ keys: [[UInt8]],
+        after first: [StoredEntry?] = [],
+        maxBytes: Int,
+        _ read: ([UInt8]) throws(StateMachineError) -> StoredEntry?
+    ) throws(StateMachineError) -> PartitionResponse {
+        var entries = first
+        entries.reserveCapacity(keys.count)
+        var returnedBytes = first.reduce(0) { $0 + ($1?.sizeBytes ?? 0) }
+        var storedBytes = 0
+        for key in keys[first.count...] where returnedBytes < WireLimits.readBytes && storedBytes < maxBytes {
+            let entry = try read(key)
+            entries.append(entry)
+            returnedBytes += entry?.sizeBytes ?? 0
+            storedBytes += entry?.storedBytes ?? 0
+        }
+        return .entries(entries)
+    }
+
     /// Maps a read error to a response.
     init(_ error: StateMachineError) {
         switch error {

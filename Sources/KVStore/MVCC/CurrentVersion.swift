@@ -99,6 +99,26 @@ struct CurrentVersion: Hashable {
 
     static func isTombstone(_ row: Span<UInt8>) -> Bool { row.count > 0 && row[0] == Tag.tombstone }
 
+    /// Returns the ``StoredEntry/storedBytes`` of a row, zero for a tombstone, or nil for an unknown kind.
+    static func valueBytes(of row: Span<UInt8>) -> Int? {
+        guard row.count >= headerBytes else { return nil }
+        switch row[0] {
+        case Tag.tombstone: return 0
+        case Tag.bytes: return row.count - headerBytes
+        case Tag.counter: return 8
+        default: return nil
+        }
+    }
+
+    /// Returns a row's entry, and copies at most `valueBytes` of its value.
+    static func entry(of row: Span<UInt8>, valueBytes: Int?) throws(FieldError) -> StoredEntry? {
+        let version = try timestamp(of: row)
+        guard row[0] == Tag.bytes else { return try CurrentVersion(row: row).entry(row: []) }
+        let value = row.extracting(droppingFirst: headerBytes)
+        let prefix = [UInt8](copying: value.extracting(first: valueBytes ?? .max))
+        return StoredEntry(prefix: prefix, omittedBytes: value.count - prefix.count, version: version)
+    }
+
     /// Whether the key has a value.
     var exists: Bool { kind != .tombstone }
 

@@ -11,6 +11,8 @@ struct EmptyRanges {
     private static let maxBoundBytes = 128
 
     private var ranges = DisjointRanges()
+    /// The ranges that are empty only since their keys were deleted.
+    var deleted = DeletedRanges()
 
     /// Whether `range` is known to be empty.
     func covers(_ range: KeyRange) -> Bool {
@@ -28,5 +30,6 @@ struct EmptyRanges {
     /// Evicts the range that contains a written key.
     mutating func noteWrite(of key: ArraySlice<UInt8>) {
         if let index = key.withUnsafeBytes({ ranges.index(containing: $0) }) { ranges.remove(at: index) }
+        deleted.noteWrite(of: key)
     }
 }

@@ -1,6 +1,6 @@
 /// MVCC reads at any retained timestamp.
 ///
-/// Concurrent writes do not affect a read: one that needs several lookups uses a single iterator, which sees a
+/// Concurrent writes do not affect a read: one that needs several lookups uses an engine snapshot, which is a
 /// consistent state. The safe point is checked in that state or a later one, which is safe because it only increases.
 extension PartitionReader {
     /// Returns a key's latest entry, or nil if it has none.
@@ -8,8 +8,7 @@ extension PartitionReader {
     /// - Throws: ``StateMachineError/limit(_:)`` for a key longer than ``TransactionLimits/keyBytes``.
     public func latest(of key: [UInt8]) throws(StateMachineError) -> StoredEntry? {
         try Self.check(key)
-        guard let row = try currentRow(key) else { return nil }
-        return try damaged { () throws(FieldError) in try CurrentVersion(row: row[...]).entry(row: row[...]) }
+        return try latest(of: key, valueBytes: nil)?.entry
     }
 
     /// Returns a key's entry at a timestamp, or nil if it had none.
@@ -17,18 +16,49 @@ extension PartitionReader {
     /// - Throws: ``StateMachineError/belowSafePoint(_:)``, or ``StateMachineError/limit(_:)`` for a key longer than
     ///   ``TransactionLimits/keyBytes``.
     public func entry(of key: [UInt8], at timestamp: Timestamp) throws(StateMachineError) -> StoredEntry? {
+        try entry(of: key, at: timestamp, valueBytes: nil)
+    }
+
+    /// - Parameter valueBytes: See ``ScanLimit/valueBytes``.
+    func entry(of key: [UInt8], at timestamp: Timestamp, valueBytes: Int?) throws(StateMachineError) -> StoredEntry? {
         try Self.check(key)
-        let row = try currentRow(key)
-        guard let row else {
+        guard let latest = try latest(of: key, valueBytes: valueBytes) else {
             try checkSafePoint(timestamp)
             return nil
         }
-        let current = try damaged { () throws(FieldError) in try CurrentVersion(row: row[...]) }
-        if current.timestamp <= timestamp { return current.entry(row: row[...]) }
+        if latest.version.timestamp <= timestamp { return latest.entry }
+        if let frozen = try frozen() { return try frozen.entry(of: key, at: timestamp, valueBytes: valueBytes) }
+        try checkSafePoint(timestamp)
+        return try entry(of: key, at: timestamp, before: latest.version)?.truncated(to: valueBytes)
+    }
+
+    /// Returns a key's latest version, and its entry with at most `valueBytes` of the value.
+    func latest(
+        of key: [UInt8],
+        valueBytes: Int?
+    ) throws(StateMachineError) -> (version: CurrentVersion, entry: StoredEntry?)? {
         do {
-            let walk = try VersionWalk(keys, reader, at: timestamp)
-            try walk.checkSafePoint()
-            return try walk.entry(of: key)
+            return try reader.withValue(of: keys.current(key)) { row in
+                Result { () throws(FieldError) in
+                    (
+                        version: try CurrentVersion(row: row),
+                        entry: try CurrentVersion.entry(of: row, valueBytes: valueBytes)
+                    )
+                }
+            }?.get()
+        } catch {
+            throw StateMachineError(error)
+        }
+    }
+
+    /// Reads a key's history. The caller rules out concurrent writes, and checks the safe point.
+    func entry(
+        of key: [UInt8],
+        at timestamp: Timestamp,
+        before latest: CurrentVersion
+    ) throws(StateMachineError) -> StoredEntry? {
+        do {
+            return try VersionWalk(keys, reader, at: timestamp).entry(of: key, before: latest)
         } catch {
             throw StateMachineError(error)
         }
@@ -61,10 +91,12 @@ extension PartitionReader {
         limit: ScanLimit = ScanLimit()
     ) throws(StateMachineError) -> EntryPage {
         try Self.check(range, limit)
+        let state = try frozen() ?? self
+        try state.checkSafePoint(timestamp)
+        let budget = ReadBudget(rows: 2 * ReadBudget.rowsPerSeek * limit.entries + 256)
+        var walk = RangeWalk(keys, over: range, at: timestamp, isReversed: limit.isReversed, budget: budget)
         do {
-            let walk = try VersionWalk(keys, reader, at: timestamp)
-            try walk.checkSafePoint()
-            return try walk.page(in: range, limit: limit)
+            return try walk.page(of: state.reader, limit: limit)
         } catch {
             throw StateMachineError(error)
         }
@@ -104,8 +136,10 @@ extension PartitionReader {
         }
     }
 
-    private func currentRow(_ key: [UInt8]) throws(StateMachineError) -> [UInt8]? {
-        try callEngine { () throws(EngineError) in try reader.value(of: keys.current(key)) }
+    /// Returns a reader that sees no later writes, or nil if this one does not.
+    private func frozen() throws(StateMachineError) -> PartitionReader? {
+        guard let engine = reader as? any Engine else { return nil }
+        return PartitionReader(keys, of: try callEngine { () throws(EngineError) in try engine.snapshot() })
     }
 
     private func checkSafePoint(_ timestamp: Timestamp) throws(StateMachineError) {

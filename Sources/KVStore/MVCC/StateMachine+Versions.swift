@@ -11,12 +11,31 @@ extension StateMachine {
     /// Returns a key's entry at a timestamp, like ``PartitionReader/entry(of:at:)``.
     func entry(of key: [UInt8], at timestamp: Timestamp) throws(StateMachineError) -> StoredEntry? {
         try PartitionReader.check(key)
-        guard let latest = try find(key[...]) else {
-            guard timestamp >= facts.safePoint else { throw .belowSafePoint(facts.safePoint) }
-            return nil
+        let latest = try find(key[...])
+        if let latest, latest.version.timestamp <= timestamp { return latest.entry }
+        return try entry(of: key, at: timestamp, before: latest?.version)
+    }
+
+    /// Like ``entry(of:at:)``, but copies only the first bytes of a long value.
+    func entry(of key: [UInt8], at timestamp: Timestamp, valueBytes: Int) throws(StateMachineError) -> StoredEntry? {
+        if versions.latest(of: key[...], in: keys.partition) != nil {
+            return try entry(of: key, at: timestamp)?.truncated(to: valueBytes)
         }
-        guard latest.version.timestamp <= timestamp else { return try reader.entry(of: key, at: timestamp) }
-        return latest.entry
+        try PartitionReader.check(key)
+        let latest = try reader.latest(of: key, valueBytes: valueBytes)
+        if let latest, latest.version.timestamp <= timestamp { return latest.entry }
+        return try entry(of: key, at: timestamp, before: latest?.version)?.truncated(to: valueBytes)
+    }
+
+    private func entry(
+        of key: [UInt8],
+        at timestamp: Timestamp,
+        before latest: CurrentVersion?
+    ) throws(StateMachineError) -> StoredEntry? {
+        let safePoint = facts.safePoint
+        guard timestamp >= safePoint else { throw .belowSafePoint(safePoint) }
+        guard let latest else { return nil }
+        return try reader.entry(of: key, at: timestamp, before: latest)
     }
 
     private func find(_ key: ArraySlice<UInt8>) throws(StateMachineError) -> LatestVersion? {

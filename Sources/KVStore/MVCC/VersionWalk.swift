@@ -1,51 +1,17 @@
-/// Reads keys at one timestamp from a consistent state of a partition.
+/// Reads the history of one key at a timestamp. Its reader must not change meanwhile.
 final class VersionWalk {
     private let keys: PartitionKeys
     private let reader: any EngineReader
     private let timestamp: Timestamp
-    /// Iterates over latest versions.
-    private let iterator: any EngineIterator
-    /// Iterates over history. Either the same object as `iterator`, or created lazily.
+    /// Created lazily.
     private var past: (any EngineIterator)?
     /// The number of rows visited.
     private(set) var steps = 0
 
-    /// Uses one iterator over the whole partition, so concurrent writes are not visible.
-    init(_ keys: PartitionKeys, _ reader: any EngineReader, at timestamp: Timestamp) throws(EngineError) {
+    init(_ keys: PartitionKeys, _ reader: any EngineReader, at timestamp: Timestamp) {
         self.keys = keys
         self.reader = reader
         self.timestamp = timestamp
-        iterator = try reader.iterator(over: keys.range)
-        past = iterator
-    }
-
-    /// Uses a cheaper iterator bounded to `range`. It supports only pages of that range, and the caller must rule out
-    /// concurrent writes.
-    init(
-        _ keys: PartitionKeys,
-        _ reader: any EngineReader,
-        at timestamp: Timestamp,
-        within range: KeyRange,
-        caching: CacheUse = .fill
-    ) throws(EngineError) {
-        self.keys = keys
-        self.reader = reader
-        self.timestamp = timestamp
-        let rows = KeyRange(keys.current(range.lower), keys.current(range.upper))
-        iterator = try reader.iterator(over: rows, caching: caching)
-    }
-
-    /// - Throws: If the timestamp is below this state's safe point.
-    func checkSafePoint() throws {
-        guard try seekExactly(to: keys.facts) else { return }
-        let safePoint = try PartitionMetadata(encoded: iterator.value[...]).safePoint
-        guard timestamp >= safePoint else { throw StateMachineError.belowSafePoint(safePoint) }
-    }
-
-    /// Returns a key's entry at the timestamp.
-    func entry(of key: [UInt8]) throws -> StoredEntry? {
-        guard try seekExactly(to: keys.current(key)) else { return nil }
-        return try entry(of: key, iterator.value)
     }
 
     /// Returns what was added to a counter at exactly the timestamp, if anything.
@@ -57,76 +23,9 @@ final class VersionWalk {
         return addition.delta
     }
 
-    /// Returns a page of the entries in a range at the timestamp.
-    ///
-    /// Only a bounded number of keys without a value are skipped, so a page may be short or empty and still have a
-    /// successor.
-    func page(in range: KeyRange, limit: ScanLimit) throws -> EntryPage {
-        if limit.isReversed { return try reversePage(in: range, limit: limit) }
-        let upper = keys.current(range.upper)
-        let maxSteps = 4 * limit.entries + 256
-        var entries: [EntryPage.Entry] = []
-        var bytes = 0
-        var found = try iterator.seek(atOrAfter: keys.current(range.lower))
-        while found {
-            let engineKey = iterator.key
-            guard KeyOrder.compare(engineKey, upper) < 0 else { break }
-            let key = Array(engineKey.dropFirst(keys.currentPrefix.count))
-            guard entries.count < limit.entries, bytes < limit.bytes, steps < maxSteps else {
-                return EntryPage(entries: entries, next: key)
-            }
-            steps += 1
-            let row = iterator.value
-            let before = steps
-            if let entry = try entry(of: key, row) {
-                // Count the historical value, which may be longer than the current row.
-                bytes += key.count + entry.sizeBytes
-                entries.append(EntryPage.Entry(key: key, entry: entry))
-            }
-            // Reading history moved the iterator if it is shared, so seek back in that case.
-            let isPositioned = steps == before || past !== iterator
-            found = try isPositioned ? iterator.next() : iterator.seek(atOrAfter: engineKey + [0])
-        }
-        return EntryPage(entries: entries, next: nil)
-    }
-
-    private func reversePage(in range: KeyRange, limit: ScanLimit) throws -> EntryPage {
-        let (lower, upper) = (keys.current(range.lower), keys.current(range.upper))
-        let maxSteps = 4 * limit.entries + 256
-        var entries: [EntryPage.Entry] = []
-        var bytes = 0
-        var found = try seek(before: upper)
-        while found {
-            let engineKey = iterator.key
-            guard KeyOrder.compare(engineKey, lower) >= 0 else { break }
-            let key = Array(engineKey.dropFirst(keys.currentPrefix.count))
-            guard entries.count < limit.entries, bytes < limit.bytes, steps < maxSteps else {
-                return EntryPage(entries: entries, next: key + [0])
-            }
-            steps += 1
-            let before = steps
-            if let entry = try entry(of: key, iterator.value) {
-                bytes += key.count + entry.sizeBytes
-                entries.append(EntryPage.Entry(key: key, entry: entry))
-            }
-            found = try steps == before || past !== iterator ? iterator.previous() : seek(before: engineKey)
-        }
-        return EntryPage(entries: entries, next: nil)
-    }
-
-    private func seek(before key: [UInt8]) throws(EngineError) -> Bool {
-        guard try iterator.seek(atOrBefore: key) else { return false }
-        return iterator.key == key ? try iterator.previous() : true
-    }
-
-    private func seekExactly(to key: [UInt8]) throws(EngineError) -> Bool {
-        steps += 1
-        return try iterator.seek(atOrAfter: key) && iterator.key == key
-    }
-
-    private func entry(of key: [UInt8], _ row: [UInt8]) throws -> StoredEntry? {
-        let current = try CurrentVersion(row: row[...])
-        if current.timestamp <= timestamp { return current.entry(row: row[...]) }
+    /// Returns the entry of a key whose latest version is above the timestamp.
+    func entry(of key: [UInt8], before current: CurrentVersion) throws -> StoredEntry? {
+        precondition(past == nil, "a walk reads one key")
         let history = keys.escapedRange(PartitionKeys.Space.history, of: key)
         if case .counter(let counter) = current.kind, counter.born <= timestamp {
             return try counterEntry(counter, history)
@@ -162,7 +61,7 @@ final class VersionWalk {
 
     /// Returns an overwritten counter's value by walking from the current addition to the counter's end row.
     private func closedSum(_ history: KeyRange) throws -> Int64 {
-        let past = try pastIterator()
+        let past = try pastIterator(history)
         var later: [HistoryEntry] = []
         while try past.previous(), history.contains(past.key) {
             steps += 1
@@ -180,21 +79,22 @@ final class VersionWalk {
 
     private func first(atOrAfter engineKey: [UInt8], in history: KeyRange) throws -> HistoryEntry? {
         steps += 1
-        let past = try pastIterator()
+        let past = try pastIterator(history)
         guard try past.seek(atOrAfter: engineKey), history.contains(past.key) else { return nil }
         return try HistoryEntry(past)
     }
 
     private func next(in history: KeyRange) throws -> HistoryEntry? {
         steps += 1
-        let past = try pastIterator()
+        let past = try pastIterator(history)
         guard try past.next(), history.contains(past.key) else { return nil }
         return try HistoryEntry(past)
     }
 
-    private func pastIterator() throws(EngineError) -> any EngineIterator {
+    /// Its bounds keep the engine from passing the collected history of other keys.
+    private func pastIterator(_ history: KeyRange) throws(EngineError) -> any EngineIterator {
         if let past { return past }
-        let made = try reader.iterator(over: keys.all(PartitionKeys.Space.history))
+        let made = try reader.iterator(over: history)
         past = made
         return made
     }

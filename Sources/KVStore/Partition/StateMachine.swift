@@ -135,22 +135,16 @@ public final class StateMachine {
             try? reload()
             throw error
         }
+        if applier.emptyRanges.deleted.needsPruning { pruneGaps() }
     }
 
-    /// Like ``PartitionReader/entries(in:at:limit:)``, for the state machine's own thread, where there are no
-    /// concurrent writes.
-    func entries(in range: KeyRange, at timestamp: Timestamp, limit: ScanLimit) throws(StateMachineError) -> EntryPage {
-        try PartitionReader.check(range, limit)
-        guard timestamp >= facts.safePoint else { throw .belowSafePoint(facts.safePoint) }
-        if applier.emptyRanges.covers(range) { return EntryPage(entries: [], next: nil) }
-        do {
-            let walk = try VersionWalk(keys, engine, at: timestamp, within: range)
-            let page = try walk.page(in: range, limit: limit)
-            if walk.steps == 0, page.next == nil { applier.emptyRanges.insert(range) }
-            return page
-        } catch {
-            throw StateMachineError(error)
-        }
+    var emptyRanges: EmptyRanges { applier.emptyRanges }
+
+    func updateEmptyRanges<Value>(_ update: (inout EmptyRanges) -> Value) -> Value { update(&applier.emptyRanges) }
+
+    /// Returns nil unless the journal has all writes after the timestamp.
+    func recentWrites(after timestamp: Timestamp) -> ChangeJournal.Excerpt? {
+        isOutdated ? nil : applier.journal?.excerpt(of: keys.partition, after: timestamp)
     }
 
     /// A scan of the current state for writes after a timestamp. It can be run on another thread.

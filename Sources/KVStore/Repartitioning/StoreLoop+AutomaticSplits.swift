@@ -120,7 +120,7 @@ extension PartitionRequest {
     /// A key that stands for the request; nil if the request only follows from earlier ones.
     fileprivate var firstKey: [UInt8]? {
         switch self {
-        case .read(let keys, _, _): keys.first
+        case .read(let keys, _, _, _): keys.first
         case .scan(let range, _, _): range.lower
         case .commitOnce(let request): request.draft.parts.changes.first.map { Array($0.key) }
         case .prepare(let prepare): prepare.draft.primary

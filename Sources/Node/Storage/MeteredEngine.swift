@@ -1,7 +1,7 @@
 internal import KVStore
 
 /// Wraps an engine to count writes and lookups. Reads through snapshots are not counted.
-final class MeteredEngine: Engine {
+final class MeteredEngine: Engine, SkipLimitingReader {
     let base: any Engine
     private let counters: NodeCounters
 
@@ -36,6 +36,11 @@ final class MeteredEngine: Engine {
     func iterator(over range: KeyRange?, caching: CacheUse) throws(EngineError) -> any EngineIterator {
         counters.iterators.add(1)
         return try base.iterator(over: range, caching: caching)
+    }
+
+    func iterator(over range: KeyRange, maxSkipped: Int) throws(EngineError) -> any EngineIterator {
+        counters.iterators.add(1)
+        return try base.limitedIterator(over: range, maxSkipped: maxSkipped)
     }
 
     func persistedValue(of key: [UInt8]) throws(EngineError) -> [UInt8]? { try base.persistedValue(of: key) }

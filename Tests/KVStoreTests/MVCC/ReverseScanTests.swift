@@ -31,11 +31,15 @@ struct ReverseScanTests {
         try machine.step(once(at: 20, TransactionDraft(changes: many)))
         try machine.step(once(at: 30, TransactionDraft(changes: many.map { .init(key: $0.key, .delete) })))
         try machine.step(once(at: 40, draft(.put("a", "2"), .delete("b"), .add("n", 1), .put("z", "1"))))
+        let scans: [(KeyRange, Timestamp, ScanLimit) throws -> EntryPage] = [
+            { try machine.entries(in: $0, at: $1, limit: $2) },
+            { try machine.reader.entries(in: $0, at: $1, limit: $2) },
+        ]
         for (lower, upper) in [("a", "z"), ("b", "n"), ("0", "zz"), ("0", "a")] {
             let range = KeyRange(bytes(lower), bytes(upper))
             for (timestamp, entries) in [(Timestamp(10), 1), (20, 100), (30, 2), (40, 1)] {
                 let forward = try machine.reader.entries(in: range, at: timestamp, limit: ScanLimit(entries: 1_000))
-                for scan in [machine.entries(in:at:limit:), machine.reader.entries(in:at:limit:)] {
+                for scan in scans {
                     let found = try all(in: range, entries: entries) { try scan($0, timestamp, $1) }
                     #expect(found == forward.entries.reversed())
                 }

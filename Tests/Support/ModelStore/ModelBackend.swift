@@ -137,7 +137,7 @@ public final class ModelBackend: TransactionBackend, RecoveryWitness {
                 )
                 state.rowsRead += passed.count
                 if state.trips != nil { keys += passed }
-                pages.append(page)
+                pages.append(page.projected(by: limit))
             }
             if !ranges.isEmpty { state.trips?.append(.scan(ranges, keys: keys)) }
             return pages

@@ -131,7 +131,7 @@ struct ModelState {
     /// The keys of a range, including deleted ones.
     func keys(in range: KeyRange) -> ArraySlice<[UInt8]> { keys[index(of: range.lower)..<index(of: range.upper)] }
 
-    /// Skips at most as many invisible keys as the real store.
+    /// Skips far fewer invisible keys than the real store, so that tests meet short pages.
     func page(of range: KeyRange, at timestamp: Timestamp, limit: ScanLimit) -> EntryPage {
         let maxSteps = 4 * limit.entries + 256
         var entries: [EntryPage.Entry] = []
@@ -140,7 +140,9 @@ struct ModelState {
             guard entries.count < limit.entries, bytes < limit.bytes, step < maxSteps else {
                 return EntryPage(entries: entries, next: limit.isReversed ? key + [0] : key)
             }
-            guard let entry = entry(key, at: timestamp) else { continue }
+            guard let entry = entry(key, at: timestamp)?.truncated(to: limit.onlyCounts ? 0 : limit.valueBytes) else {
+                continue
+            }
             entries.append(EntryPage.Entry(key: key, entry: entry))
             bytes += key.count
             if case .bytes(let value) = entry.content { bytes += value.count }

@@ -218,7 +218,7 @@ extension TransactionWorld {
 
     private mutating func read(_ client: Int, _ left: Int, _ request: PartitionRequest, _ response: PartitionResponse) {
         switch (request, response) {
-        case (.read(let keys, _, _), .entries(let entries)):
+        case (.read(let keys, _, _, _), .entries(let entries)):
             for (key, entry) in zip(keys, entries) {
                 clients[client].seen.append(Client.Seen(key: key, content: entry?.content))
             }

@@ -42,10 +42,17 @@ struct KeyQuery {
     }
 
     /// Reads the requested page. All pages of a list have the timestamp of the first.
-    func page(of keys: KeyStore, _ timestamps: TimestampResolver) async throws -> KeyPage {
+    func page(of keys: KeyStore, _ timestamps: TimestampResolver, keysOnly: Bool = false) async throws -> KeyPage {
         let (limit, cursor, isReversed) = try (limit, cursor, flag("reverse"))
         let at = if let timestamp = cursor?.timestamp { timestamp } else { try await timestamps.timestamp(query) }
-        return try await keys.list(selection, at: at, cursor: cursor?.key, isReversed: isReversed, limit: limit)
+        return try await keys.list(
+            selection,
+            at: at,
+            cursor: cursor?.key,
+            isReversed: isReversed,
+            limit: limit,
+            keysOnly: keysOnly
+        )
     }
 
     // MARK: Documentation

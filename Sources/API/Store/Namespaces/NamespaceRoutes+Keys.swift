@@ -61,7 +61,7 @@ extension NamespaceRoutes {
     private func list(_ request: Request, _ context: APIContext, _ view: NamespaceView) async throws -> Response {
         let range = try KeyQuery(request)
         let keysOnly = try range.flag("keysOnly")
-        let page = try await range.page(of: view.keys, timestamps)
+        let page = try await range.page(of: view.keys, timestamps, keysOnly: keysOnly)
         var response = KeyValuePageResponse(page, keysOnly: keysOnly)
         response.members.append(("watchCursor", .string(view.cursor(at: page.at).description)))
         return try response.response(in: bodies.budget)

@@ -43,6 +43,8 @@ final class OverlaidIterator: EngineIterator {
     private var sources: [Source]
     /// The range deletions of each memtable. Empty if no memtable has any.
     private let deletions: [[RangeDeletion]]
+    /// See ``SkipLimitingReader``.
+    private let maxSkipped: Int
     private var position = Position.nowhere
     private var direction = Direction.none
     /// Whether the base iterator is positioned on an unconsumed entry.
@@ -53,7 +55,8 @@ final class OverlaidIterator: EngineIterator {
     static func overlaying(
         _ tables: [MemtableSnapshot],
         over base: any EngineIterator,
-        in range: KeyRange?
+        in range: KeyRange?,
+        maxSkipped: Int? = nil
     ) -> any EngineIterator {
         var sources: [Source] = []
         var hasDeletions = false
@@ -75,10 +78,16 @@ final class OverlaidIterator: EngineIterator {
             }
         }
         if sources.isEmpty, !hasDeletions { return base }
-        return OverlaidIterator(base, sources, hasDeletions ? tables.map(\.deletions) : [])
+        return OverlaidIterator(
+            base,
+            sources,
+            hasDeletions ? tables.map(\.deletions) : [],
+            maxSkipped: maxSkipped ?? .max
+        )
     }
 
-    private init(_ base: any EngineIterator, _ sources: [Source], _ deletions: [[RangeDeletion]]) {
+    private init(_ base: any EngineIterator, _ sources: [Source], _ deletions: [[RangeDeletion]], maxSkipped: Int) {
+        self.maxSkipped = maxSkipped
         self.base = base
         self.sources = sources
         self.deletions = deletions
@@ -150,7 +159,7 @@ final class OverlaidIterator: EngineIterator {
     /// Moves forward to the first unconsumed entry that is not deleted.
     private func advanceForward() throws(EngineError) -> Bool {
         direction = .up
-        while true {
+        for _ in 0...maxSkipped {
             let (found, key) = leastRow()
             let order = orderToBase(found, key) ?? -1
             if found == nil || order > 0 {
@@ -165,12 +174,13 @@ final class OverlaidIterator: EngineIterator {
             sources[found].next += 1
             if isLive(row, of: found, key) { return land(on: .row(row, of: found)) }
         }
+        throw .tooManySkipped
     }
 
     /// Moves backward to the last unconsumed entry that is not deleted.
     private func advanceBackward() throws(EngineError) -> Bool {
         direction = .down
-        while true {
+        for _ in 0...maxSkipped {
             let (found, key) = greatestRow()
             let order = orderToBase(found, key) ?? 1
             if found == nil || order < 0 {
@@ -185,6 +195,7 @@ final class OverlaidIterator: EngineIterator {
             sources[found].next -= 1
             if isLive(row, of: found, key) { return land(on: .row(row, of: found)) }
         }
+        throw .tooManySkipped
     }
 
     /// Returns the newest source with the smallest next key. Older sources skip that key.

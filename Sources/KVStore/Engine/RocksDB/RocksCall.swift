@@ -24,6 +24,8 @@ extension EngineError {
             self = .locked(text)
         } else if text.hasPrefix("IO error") {
             self = .inputOutput(text)
+        } else if text.hasPrefix("Result incomplete: Too many internal keys skipped") {
+            self = .tooManySkipped
         } else {
             self = .refused(text)
         }

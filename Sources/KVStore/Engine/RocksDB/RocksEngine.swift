@@ -7,7 +7,7 @@
 ///
 /// `lifetime` guards `database`: ``close()`` takes it exclusively and every other call shares it. `history` serializes
 /// writes and ingestions. Readers do not take it.
-public final class RocksEngine: Engine, @unchecked Sendable {
+public final class RocksEngine: Engine, SkipLimitingReader, @unchecked Sendable {
     private let lifetime = ReadWriteLock()
     private let history = ReadWriteLock()
     private let memtables: MemtableList
@@ -102,11 +102,23 @@ public final class RocksEngine: Engine, @unchecked Sendable {
         over range: KeyRange?,
         caching: CacheUse
     ) throws(EngineError) -> any EngineIterator {
+        try iterator(over: range, caching: caching, maxSkipped: nil)
+    }
+
+    package func iterator(over range: KeyRange, maxSkipped: Int) throws(EngineError) -> any EngineIterator {
+        try iterator(over: range, caching: .fill, maxSkipped: maxSkipped)
+    }
+
+    private func iterator(
+        over range: KeyRange?,
+        caching: CacheUse,
+        maxSkipped: Int?
+    ) throws(EngineError) -> any EngineIterator {
         try withDatabase { database throws(EngineError) in
             let (tables, base) = memtables.withRows { tables in
-                (tables, RocksIterator(database, snapshot: nil, range: range, caching: caching))
+                (tables, RocksIterator(database, snapshot: nil, range: range, caching: caching, maxSkipped: maxSkipped))
             }
-            return OverlaidIterator.overlaying(tables, over: base, in: range)
+            return OverlaidIterator.overlaying(tables, over: base, in: range, maxSkipped: maxSkipped)
         }
     }
 

@@ -12,12 +12,19 @@ final class RocksIterator: EngineIterator {
     private let options: RocksHandle
     private let iterator: OpaquePointer
 
-    init(_ database: RocksDatabase, snapshot: RocksSnapshot?, range: KeyRange?, caching: CacheUse) {
+    init(
+        _ database: RocksDatabase,
+        snapshot: RocksSnapshot?,
+        range: KeyRange?,
+        caching: CacheUse,
+        maxSkipped: Int? = nil
+    ) {
         self.database = database
         self.snapshot = snapshot
         options = RocksHandle(rocksdb_readoptions_create(), destroy: rocksdb_readoptions_destroy)
         if let snapshot { rocksdb_readoptions_set_snapshot(options.pointer, snapshot.pointer) }
         if caching == .bypass { rocksdb_readoptions_set_fill_cache(options.pointer, 0) }
+        if let maxSkipped { rocksdb_readoptions_set_max_skippable_internal_keys(options.pointer, UInt64(maxSkipped)) }
         bounds = Self.setBounds(options.pointer, range)
         RocksDatabase.disablePerfCounters()
         guard let created = gala_create_checked_iterator(database.pointer, options.pointer) else {

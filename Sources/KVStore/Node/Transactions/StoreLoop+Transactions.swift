@@ -31,11 +31,22 @@ extension StoreLoop {
         patience: Duration,
         reply: @escaping (Result<[StoredEntry?], TransactionError>) -> Void
     ) {
+        entries(of: keys, at: timestamp, valueBytes: nil, patience: patience, reply: reply)
+    }
+
+    /// - Parameter valueBytes: See ``ScanLimit/valueBytes``.
+    func entries(
+        of keys: [[UInt8]],
+        at timestamp: Timestamp,
+        valueBytes: Int?,
+        patience: Duration,
+        reply: @escaping (Result<[StoredEntry?], TransactionError>) -> Void
+    ) {
         transactions.counts.readTrips += 1
         let lastTick = lastTick(patience)
         verifyIssued(for: timestamp, patience: patience) { [unowned self] refusal in
             if let refusal { return reply(.failure(refusal)) }
-            transactions.read(keys, at: timestamp, until: lastTick, reply: reply)
+            transactions.read(keys, at: timestamp, valueBytes: valueBytes, until: lastTick, reply: reply)
         }
     }
 

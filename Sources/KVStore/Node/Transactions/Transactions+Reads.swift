@@ -8,6 +8,7 @@ extension Transactions {
         _ keys: [[UInt8]],
         at timestamp: Timestamp?,
         attempt: TransactionID? = nil,
+        valueBytes: Int? = nil,
         until lastTick: Int,
         reply: @escaping (Result<[StoredEntry?], TransactionError>) -> Void
     ) {
@@ -18,12 +19,12 @@ extension Transactions {
             guard let partition = loop.routing.descriptor(of: key)?.id else {
                 guard loop.ticks < lastTick else { return reply(.failure(.noLeader)) }
                 return nextTick { [unowned self] in
-                    read(keys, at: timestamp, attempt: attempt, until: lastTick, reply: reply)
+                    read(keys, at: timestamp, attempt: attempt, valueBytes: valueBytes, until: lastTick, reply: reply)
                 }
             }
             indexes[partition, default: []].append(index)
         }
-        let collector = ReadCollector(count: keys.count, reply: reply)
+        let collector = ReadCollector(count: keys.count, valueBytes: valueBytes, reply: reply)
         for partition in indexes.keys.sorted() {
             guard let wanted = indexes[partition] else { continue }
             read(keys, at: timestamp, attempt, wanted[...], of: partition, lastTick, collector)
@@ -41,10 +42,22 @@ extension Transactions {
         _ collector: ReadCollector
     ) {
         guard let first = wanted.first else { return }
-        let request = PartitionRequest.read(keys: wanted.map { keys[$0] }, at: timestamp, attempt: attempt)
+        let valueBytes = collector.valueBytes
+        let request = PartitionRequest.read(
+            keys: wanted.map { keys[$0] },
+            at: timestamp,
+            attempt: attempt,
+            valueBytes: loop.level >= .partialReads ? valueBytes : nil
+        )
         send(request, to: partition, until: lastTick) { [unowned self] response, _ in
             if response.isWrongPartition, loop.ticks < lastTick {
-                return read(wanted.map { keys[$0] }, at: timestamp, attempt: attempt, until: lastTick) { result in
+                return read(
+                    wanted.map { keys[$0] },
+                    at: timestamp,
+                    attempt: attempt,
+                    valueBytes: valueBytes,
+                    until: lastTick
+                ) { result in
                     switch result {
                     case .success(let entries): collector.add(entries, at: wanted)
                     case .failure(let error): collector.fail(error)
@@ -75,14 +88,19 @@ extension Transactions {
         } catch {
             return reply(.failure(.invalid(error)))
         }
-        if range.isEmpty { return reply(.success(EntryPage(entries: [], next: nil))) }
+        let empty = EntryPage(entries: [], next: nil)
+        if range.isEmpty { return reply(.success(empty)) }
         guard let parts = loop.routing.descriptors(of: range) else {
             guard loop.ticks < lastTick else { return reply(.failure(.noLeader)) }
             return nextTick { [unowned self] in
                 scan(range, at: timestamp, limit: limit, until: lastTick, reply: reply)
             }
         }
-        scan(parts.map { ($0.descriptor.id, $0.part) }[...], at: timestamp, limit, [], lastTick, reply)
+        let owned = parts.map { (partition: $0.descriptor.id, range: $0.part) }[...]
+        if loop.level >= .partialReads { return scan(owned, at: timestamp, limit, empty, lastTick, reply) }
+        scan(owned, at: timestamp, limit.whole, empty, lastTick) { result in
+            reply(result.map { $0.projected(by: limit) })
+        }
     }
 
     /// Scans the partitions in order until the page is full.
@@ -90,19 +108,18 @@ extension Transactions {
         _ parts: ArraySlice<(partition: PartitionID, range: KeyRange)>,
         at timestamp: Timestamp,
         _ limit: ScanLimit,
-        _ found: [EntryPage.Entry],
+        _ found: EntryPage,
         _ lastTick: Int,
         _ reply: @escaping (Result<EntryPage, TransactionError>) -> Void
     ) {
         guard let part = limit.isReversed ? parts.last : parts.first else {
-            return reply(.success(EntryPage(entries: found, next: nil)))
+            return reply(.success(found))
         }
-        let bytes = found.reduce(0) { $0 + $1.sizeBytes }
-        guard found.count < limit.entries, bytes < limit.bytes else {
+        let rest = limit.remaining(after: found)
+        guard rest.entries > 0, rest.bytes > 0 else {
             let next = limit.isReversed ? part.range.upper : part.range.lower
-            return reply(.success(EntryPage(entries: found, next: next)))
+            return reply(.success(EntryPage(entries: found.entries, next: next)))
         }
-        let rest = limit.reduced(entries: limit.entries - found.count, bytes: limit.bytes - bytes)
         send(.scan(part.range, at: timestamp, limit: rest), to: part.partition, until: lastTick) {
             [unowned self] response, _ in
             if response.isWrongPartition, loop.ticks < lastTick, let start = parts.first?.range.lower,
@@ -120,16 +137,9 @@ extension Transactions {
             guard case .page(let page) = response else {
                 return reply(.failure(TransactionError(response, part.range.lower)))
             }
-            let entries = found + page.entries
-            if let next = page.next { return reply(.success(EntryPage(entries: entries, next: next))) }
-            scan(
-                limit.isReversed ? parts.dropLast() : parts.dropFirst(),
-                at: timestamp,
-                limit,
-                entries,
-                lastTick,
-                reply
-            )
+            let joined = found.followed(by: page)
+            if joined.next != nil { return reply(.success(joined)) }
+            scan(limit.isReversed ? parts.dropLast() : parts.dropFirst(), at: timestamp, limit, joined, lastTick, reply)
         }
     }
 
@@ -151,18 +161,20 @@ extension Transactions {
 
 /// Assembles the result of a read from the responses of several partitions.
 private final class ReadCollector {
+    let valueBytes: Int?
     private var entries: [StoredEntry?]
     private var missing: Int
     private var reply: ((Result<[StoredEntry?], TransactionError>) -> Void)?
 
-    init(count: Int, reply: @escaping (Result<[StoredEntry?], TransactionError>) -> Void) {
+    init(count: Int, valueBytes: Int?, reply: @escaping (Result<[StoredEntry?], TransactionError>) -> Void) {
         entries = Array(repeating: nil, count: count)
         missing = count
+        self.valueBytes = valueBytes
         self.reply = reply
     }
 
     func add(_ found: [StoredEntry?], at indexes: ArraySlice<Int>) {
-        for (index, entry) in zip(indexes, found) { entries[index] = entry }
+        for (index, entry) in zip(indexes, found) { entries[index] = entry?.truncated(to: valueBytes) }
         missing -= indexes.count
         if missing == 0 { finish(.success(entries)) }
     }

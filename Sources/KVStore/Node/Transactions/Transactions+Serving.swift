@@ -29,12 +29,11 @@ extension Transactions {
         }
         if holdsBack(request, leadership, contents) { return respond(requester, .moved(to: nil, mayHappen: false)) }
         if queuesSettlement(request, leadership, contents) { return respond(requester, .outcome(.done)) }
-        let probe = probe(for: request)
-        let number = leadership.participant.receive(probe ?? request, now: currentTime, contents: contents)
+        let number = leadership.participant.receive(request, now: currentTime, contents: contents)
         if let witness, witness.replica.node == node { leadership.witnessed = (number, witness) }
-        if probe != nil {
+        if request.mayBeLong {
             leadership.requesters[number] = .caller { [unowned self] response in
-                continueScan(request, after: response, of: partition, for: requester)
+                continueRead(request, after: response, of: partition, for: requester)
             }
         } else if case .changes(let request) = request {
             leadership.requesters[number] = .caller { [unowned self, unowned leadership] response in
@@ -220,7 +219,7 @@ extension PartitionRequest {
     /// The read timestamp, if the request has one.
     fileprivate var snapshot: Timestamp? {
         switch self {
-        case .read(_, let timestamp, _): timestamp
+        case .read(_, let timestamp, _, _): timestamp
         case .scan(_, let timestamp, _): timestamp
         case .changes(let request): request.through
         default: nil

@@ -58,8 +58,7 @@ final class Transactions {
     /// Pending change feed calls, by number. Iterate in key order only, for determinism.
     var followers: [UInt64: ChangesFollower] = [:]
     var lastFollower: UInt64 = 0
-    /// The scans that wait for or run on the reader thread.
-    var longScans = 0
+    var longReads = LongReads()
     /// The ranges that leaders watch for those calls. Iterate in sorted order only, for determinism.
     var watches: [ChangesWatch: ChangesWatchers] = [:]
 
@@ -307,7 +306,7 @@ public struct TransactionsOptions: Hashable, Sendable {
     public var recentChangesBytes = 32 << 20
     /// Maximum number of writes that one scan for the change feed returns.
     public var scannedWrites = 50_000
-    /// A scan with a higher limit runs on the reader thread.
+    /// A scan with a higher limit, or one that passes twice as many rows, continues on the reader thread.
     package var loopScanEntries = 2_000
     /// The greatest difference between the nodes' clocks and cluster time that is made up without an operator's
     /// confirmation. It is half the time for which an idempotency key is kept.

@@ -329,7 +329,7 @@ extension EntryApplier {
             garbage.collectedBytes += sweep.removedBytes
             for row in sweep.removed { batch.delete(row) }
             for key in sweep.vanished {
-                noteChange(of: key[...])
+                noteRemoval(of: key[...])
                 versions.forget(key[...], in: keys.partition)
             }
             for row in sweep.removed where row[keys.prefix.count] == PartitionKeys.Space.records {

@@ -31,7 +31,7 @@ extension EntryApplier {
         return nil
     }
 
-    /// Returns the first key among the point and range reads that was written after `start`.
+    /// Returns a key among the point and range reads that was written after `start`.
     private mutating func newer(
         than start: Timestamp,
         _ footprint: Footprint,
@@ -42,27 +42,29 @@ extension EntryApplier {
             if let version, version.timestamp > start { return Array(key) }
         }
         guard !footprint.ranges.isEmpty, start < .max else { return nil }
+        // Whether a replica has these writes depends on its uptime, but both ways find a key in the same cases.
+        if let writes = journal?.excerpt(of: keys.partition, after: start) {
+            return writes.firstKey(in: footprint.ranges)
+        }
         // The iterator does not see the unwritten batch.
         try writeEarlier()
-        do {
-            for range in footprint.ranges {
-                let rows = KeyRange(keys.current(range.lower), keys.current(range.upper))
-                let iterator = try engine.iterator(over: rows)
-                var hasRow = try iterator.seekToFirst()
-                while hasRow {
-                    let version = iterator.withValue { row in
-                        Result { () throws(FieldError) in try CurrentVersion(row: row) }
-                    }
-                    if try version.get().timestamp > start {
-                        return Array(iterator.key.dropFirst(keys.currentPrefix.count))
-                    }
-                    hasRow = try iterator.next()
-                }
-            }
-        } catch {
-            throw StateMachineError(error)
+        for range in footprint.ranges {
+            if let key = try scan(range, forWriteAfter: start) { return key }
         }
         return nil
+    }
+
+    private mutating func scan(_ range: KeyRange, forWriteAfter start: Timestamp) throws(StateMachineError) -> [UInt8]?
+    {
+        let gaps = emptyRanges.deleted.gaps(in: range)
+        // A gap with later deletions has to be walked, and in a queue they are at its end.
+        let isReversed = gaps.contains { $0.newest > start }
+        var walk = RangeWalk(keys, over: range, at: start, isReversed: isReversed, budget: .unlimited)
+        walk.known = gaps
+        // Without a budget, the walk cannot tell whether the engine skips many rows. In a queue it would, every time.
+        walk.beginsWithGap = gaps.isEmpty && range.lower.first == KeySpace.namespaces
+        defer { for gap in walk.found { emptyRanges.deleted.insert(gap) } }
+        do { return try walk.firstWrittenKey(of: engine) } catch { throw StateMachineError(error) }
     }
 
     /// Returns the first key with a version that `timestamp` must be above but is not.

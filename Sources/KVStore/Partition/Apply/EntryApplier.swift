@@ -177,6 +177,9 @@ struct EntryApplier {
         if !batch.isEmpty, writtenKeys.mayHave(recordOf: id, after: storedState.position.index) { try writeEarlier() }
     }
 
+    /// Records that the current entry collects a key's tombstone, which leaves an empty range empty.
+    mutating func noteRemoval(of key: ArraySlice<UInt8>) { writtenKeys.note(key, at: state.position.index.next) }
+
     /// Records that the current entry writes a key.
     mutating func noteChange(of key: ArraySlice<UInt8>) {
         writtenKeys.note(key, at: state.position.index.next)

@@ -7,6 +7,10 @@ public struct ScanLimit: Hashable, Sendable {
     /// Whether the scan takes the last entries of its range, in descending order. The page's `next` is then the end of
     /// the remaining range. Requires feature level 5.
     package var isReversed = false
+    /// How many of the first bytes of each value are returned, and count towards ``bytes``; nil for all.
+    package private(set) var valueBytes: Int?
+    /// Whether the page has only the size of its entries, in `counted`. Their number is then not limited.
+    package private(set) var onlyCounts = false
 
     /// The largest allowed entry limit.
     public static let mostEntries = 10_000
@@ -18,10 +22,35 @@ public struct ScanLimit: Hashable, Sendable {
         self.bytes = bytes
     }
 
-    /// Returns a lower limit for the same direction.
+    /// Limits outside the allowed ranges are clamped.
+    package init(entries: Int, bytes: Int = mostBytes, valueBytes: Int?, isReversed: Bool = false) {
+        self.init(entries: max(1, min(entries, Self.mostEntries)), bytes: max(1, min(bytes, Self.mostBytes)))
+        self.valueBytes = valueBytes.map { max(0, min($0, Self.mostBytes)) }
+        self.isReversed = isReversed
+    }
+
+    static var counting: ScanLimit {
+        var limit = ScanLimit()
+        limit.onlyCounts = true
+        return limit
+    }
+
+    /// The same scan with whole entries.
+    var whole: ScanLimit { ScanLimit(entries: entries, bytes: bytes, valueBytes: nil, isReversed: isReversed) }
+
+    var forOneResponse: ScanLimit { reduced(entries: entries, bytes: min(bytes, WireLimits.readBytes)) }
+
+    /// Returns what is left after the first part of a page, which may be nothing or less.
+    func remaining(after page: EntryPage) -> ScanLimit {
+        reduced(entries: entries - page.entries.count, bytes: page.entries.reduce(bytes) { $0 - $1.sizeBytes })
+    }
+
+    /// Returns a lower limit for the same kind of scan.
     func reduced(entries: Int, bytes: Int) -> ScanLimit {
         var limit = ScanLimit(entries: entries, bytes: bytes)
         limit.isReversed = isReversed
+        limit.valueBytes = valueBytes
+        limit.onlyCounts = onlyCounts
         return limit
     }
 

@@ -32,6 +32,18 @@ public struct Snapshot: Sendable {
         return memory.entries(of: keys)
     }
 
+    /// Returns the entries of any number of keys, with only the first bytes of each value.
+    package func get(_ keys: [[UInt8]], valueBytes: Int) async throws(TransactionError) -> [StoredEntry?] {
+        try await get(keys, valueBytes: valueBytes, patience: Self.patience)
+    }
+
+    func get(_ keys: [[UInt8]], valueBytes: Int, patience: Duration) async throws(TransactionError) -> [StoredEntry?] {
+        if let memory, memory.missing(of: keys).isEmpty {
+            return memory.entries(of: keys).map { $0?.truncated(to: valueBytes) }
+        }
+        return try await backend.read(keys, at: timestamp, valueBytes: valueBytes, patience: patience)
+    }
+
     /// Announces keys that will be read. They are fetched with the next read that needs a round trip, so this never
     /// adds one. Does nothing without a read cache.
     package func expect(_ keys: [[UInt8]]) { memory?.expect(keys) }
@@ -45,11 +57,21 @@ public struct Snapshot: Sendable {
         return page
     }
 
-    /// Returns the last entries of a range; see ``ScanLimit/isReversed``.
-    package func scanReversed(_ range: KeyRange, limit: Int) async throws(TransactionError) -> EntryPage {
-        var scanLimit = ScanLimit(entries: max(1, min(limit, ScanLimit.mostEntries)))
-        scanLimit.isReversed = true
-        return try await backend.scan(range, at: timestamp, limit: scanLimit, patience: Self.patience)
+    /// Returns a page of a range, without using the read cache.
+    package func scan(_ range: KeyRange, _ limit: ScanLimit) async throws(TransactionError) -> EntryPage {
+        try await backend.scan(range, at: timestamp, limit: limit, patience: Self.patience)
+    }
+
+    /// Counts the entries of a range at its partitions.
+    package func size(of range: KeyRange) async throws(TransactionError) -> RangeSize {
+        var size = RangeSize()
+        var next: [UInt8]? = range.lower
+        while let lower = next {
+            let page = try await scan(KeyRange(lower, range.upper), .counting)
+            size.add(page.counted)
+            next = page.next
+        }
+        return size
     }
 
     /// Scans several ranges in one round trip, each like ``scan(_:limit:)-(KeyRange,_)``.

@@ -8,6 +8,8 @@ public final class Transaction {
     private var changes = ChangeSet()
     private var reads: [[UInt8]] = []
     private var readValues: [HashedKey: StoredEntry?] = [:]
+    /// The reads that have left out part of a value. Never iterated.
+    private var partialValues: [HashedKey: StoredEntry] = [:]
     private var ranges: [KeyRange] = []
     private var checks: [TransactionDraft.Check] = []
     private var snapshot: Snapshot?
@@ -53,6 +55,18 @@ public final class Transaction {
         return try await stored(key)
     }
 
+    /// Like ``get(_:)`` for many keys together, with only the first bytes of each value.
+    package func get(_ keys: [[UInt8]], valueBytes: Int) async throws(TransactionError) -> [StoredEntry?] {
+        if !isLocking { try await fetch(keys.filter { changes[$0] == nil }, valueBytes: valueBytes) }
+        var entries: [StoredEntry?] = []
+        for key in keys {
+            var entry = changes[key] == nil ? partialValues[HashedKey(key)] : nil
+            if entry == nil { entry = try await get(key) }
+            entries.append(entry?.truncated(to: valueBytes))
+        }
+        return entries
+    }
+
     /// Like ``Snapshot/expect(_:)``. A key enters the read set only when it is read.
     package func expect(_ keys: [[UInt8]]) { expected += keys }
 
@@ -92,16 +106,29 @@ public final class Transaction {
     ///
     /// - Returns: The entries and the start of the next page, which is nil at the end of the range.
     public func scan(_ range: KeyRange, limit: Int) async throws(TransactionError) -> EntryPage {
+        try await scan(range, ScanLimit(entries: limit, valueBytes: nil))
+    }
+
+    package func scan(_ range: KeyRange, _ limit: ScanLimit) async throws(TransactionError) -> EntryPage {
+        precondition(!limit.isReversed, "a transaction scans forwards")
         let start = try await begin().timestamp
-        let page = try await backend.scan(
-            range,
-            at: start,
-            limit: ScanLimit(entries: max(1, min(limit, ScanLimit.mostEntries))),
-            patience: backend.remaining(until: deadline)
-        )
+        let page = try await backend.scan(range, at: start, limit: limit, patience: backend.remaining(until: deadline))
         let seen = KeyRange(range.lower, page.next ?? range.upper)
-        if !seen.isEmpty { ranges.append(seen) }
-        return merge(page, in: seen)
+        noteRead(of: seen)
+        return merge(page, in: seen).projected(by: limit)
+    }
+
+    /// Counts the entries of a range, including the transaction's own writes. It commits only if the range is unchanged.
+    package func size(of range: KeyRange) async throws(TransactionError) -> RangeSize {
+        let snapshot = try await begin()
+        var size = try await snapshot.size(of: range)
+        noteRead(of: range)
+        let own = changes.ordered.filter { range.contains($0.key) }
+        for (change, stored) in zip(own, try await snapshot.get(own.map(\.key), valueBytes: 0)) {
+            if let stored { size.remove(keyBytes: change.key.count, valueBytes: stored.storedBytes) }
+        }
+        size.add(RangeSize(of: merge(EntryPage(entries: [], next: nil), in: range).entries))
+        return size
     }
 
     // MARK: Conditions and changes
@@ -185,7 +212,7 @@ public final class Transaction {
 
     /// Returns the entries that the commit proves at its timestamp: those read, and those written except counters.
     func knownEntries(committedAt timestamp: Timestamp) -> SnapshotCache {
-        var keys = reads.filter { changes[$0] == nil }
+        var keys = reads.filter { changes[$0] == nil && partialValues[HashedKey($0)] == nil }
         var entries = keys.map { readValues[HashedKey($0)] ?? nil }
         for change in changes.ordered {
             switch change.kind {
@@ -245,10 +272,36 @@ public final class Transaction {
                 (snapshot, expected) = (view, [])
             }
             entry = try await view.get([key], patience: backend.remaining(until: deadline))[0]
-            reads.append(key)
+            if partialValues.isEmpty || partialValues.removeValue(forKey: HashedKey(key)) == nil { reads.append(key) }
         }
         readValues[HashedKey(key)] = .some(entry)
         return entry
+    }
+
+    /// Reads the keys of whose values it does not know that many bytes yet.
+    private func fetch(_ keys: [[UInt8]], valueBytes: Int) async throws(TransactionError) {
+        let missing = keys.filter { key in
+            let key = HashedKey(key)
+            return partialValues[key].map { $0.sizeBytes < valueBytes } ?? (readValues[key] == nil)
+        }
+        if missing.isEmpty { return }
+        let found = try await begin().get(missing, valueBytes: valueBytes, patience: backend.remaining(until: deadline))
+        for (key, entry) in zip(missing, found) {
+            let hashed = HashedKey(key)
+            if partialValues.removeValue(forKey: hashed) == nil, readValues[hashed] == nil { reads.append(key) }
+            if let entry, entry.omittedBytes > 0 {
+                partialValues[hashed] = entry
+            } else {
+                readValues[hashed] = .some(entry)
+            }
+        }
+    }
+
+    /// The pages of a range count as one operation.
+    private func noteRead(of range: KeyRange) {
+        if range.isEmpty { return }
+        guard let last = ranges.last, last.upper == range.lower else { return ranges.append(range) }
+        ranges[ranges.count - 1] = KeyRange(last.lower, range.upper)
     }
 
     private func withChange(

@@ -163,6 +163,8 @@ public struct TransactionAttempt: Hashable, Sendable {
 /// A key's content and version.
 public struct StoredEntry: Hashable, Sendable {
     public let content: Content
+    /// See `omittedBytes`. It fits in the padding between its neighbours.
+    var omitted: UInt32 = 0
     /// The timestamp of the last write; for a counter, of the last addition.
     public let version: Timestamp
 
@@ -194,6 +196,10 @@ public struct EntryPage: Hashable, Sendable {
     public let entries: [Entry]
     /// The start of the next page; nil at the end of the range.
     public let next: [UInt8]?
+    /// The result of a scan that only counts.
+    var counted = RangeSize()
+    /// Set only within the leader, which then continues the scan on another thread.
+    var interruption: ScanInterruption?
 
     public init(entries: [Entry], next: [UInt8]?) {
         self.entries = entries

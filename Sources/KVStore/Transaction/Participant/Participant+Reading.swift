@@ -53,7 +53,7 @@ extension Participant {
 
     private func snapshot(of number: UInt64) -> Timestamp? {
         switch requests[number]?.body {
-        case .read(_, let timestamp, _)?: timestamp
+        case .read(_, let timestamp, _, _)?: timestamp
         case .scan(_, let timestamp, _)?: timestamp
         case .changes(let request)?: request.through
         default: nil
@@ -96,7 +96,7 @@ extension Participant {
         _ contents: some PartitionContents
     ) -> [IntentHolder] {
         switch body {
-        case .read(let keys, let timestamp, let attempt):
+        case .read(let keys, let timestamp, let attempt, _):
             contents.holders(changing: keys, upTo: timestamp, except: attempt)
         case .scan(let range, let timestamp, _):
             contents.holders(changing: range, upTo: timestamp)
@@ -108,7 +108,8 @@ extension Participant {
 
     private func response(to body: PartitionRequest, _ contents: some PartitionContents) -> PartitionResponse {
         switch body {
-        case .read(let keys, let timestamp, _): contents.read(keys, at: timestamp)
+        case .read(let keys, let timestamp, _, let valueBytes):
+            contents.read(keys, at: timestamp, valueBytes: valueBytes)
         case .scan(let range, let timestamp, let limit): contents.scan(range, at: timestamp, limit: limit)
         // All commits up to the timestamp are applied, so the change feed can respond.
         case .changes: .outcome(.done)

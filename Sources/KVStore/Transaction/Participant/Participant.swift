@@ -190,7 +190,7 @@ struct Participant {
         switch body {
         case .timestamps, .watch:
             actions.append(.respond(number, .invalid(FieldError("request", "is not served by this partition"))))
-        case .read(let keys, let timestamp, let attempt):
+        case .read(let keys, let timestamp, let attempt, _):
             read(number, body, attempt, at: timestamp, behind: latches.holders(changing: keys), now: now)
         case .scan(let range, let timestamp, _):
             read(number, body, nil, at: timestamp, behind: latches.holders(changing: range), now: now)

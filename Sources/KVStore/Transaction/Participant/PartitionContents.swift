@@ -21,7 +21,7 @@ protocol PartitionContents {
 
     /// Reads keys at a timestamp, or their latest versions if it is nil. Returns as many as fit in one response, and at
     /// least one.
-    func read(_ keys: [[UInt8]], at timestamp: Timestamp?) -> PartitionResponse
+    func read(_ keys: [[UInt8]], at timestamp: Timestamp?, valueBytes: Int?) -> PartitionResponse
 
     /// Scans a range at a timestamp, up to the limit and the size of one response.
     func scan(_ range: KeyRange, at timestamp: Timestamp, limit: ScanLimit) -> PartitionResponse

@@ -20,6 +20,9 @@ extension PartitionRequest {
         static let primaryCommit: UInt8 = 12
         static let history: UInt8 = 13
         static let reverseScan: UInt8 = 14
+        static let partialRead: UInt8 = 30
+        static let partialScan: UInt8 = 31
+        static let count: UInt8 = 32
     }
 
     /// Returns the encoded request.
@@ -36,15 +39,16 @@ extension PartitionRequest {
             bytes.appendFixed(clock)
             bytes.append(hasTime ? 1 : 0)
             bytes.appendNumber(term.rawValue)
-        case .read(let keys, let timestamp, let attempt):
-            bytes.append(Tag.read)
+        case .read(let keys, let timestamp, let attempt, let valueBytes):
+            bytes.append(valueBytes == nil ? Tag.read : Tag.partialRead)
+            if let valueBytes { bytes.appendNumber(min(valueBytes, ScanLimit.mostBytes)) }
             try bytes.appendKeys("keys", keys)
             bytes.append(timestamp == nil ? 0 : 1)
             if let timestamp { bytes.appendTimestamp(timestamp) }
             bytes.append(attempt == nil ? 0 : 1)
             if let attempt { bytes.appendFixed(attempt.rawValue) }
         case .scan(let range, let timestamp, let limit):
-            bytes.append(limit.isReversed ? Tag.reverseScan : Tag.scan)
+            Self.appendKind(of: limit, to: &bytes)
             try bytes.appendBound("range", range.lower)
             try bytes.appendBound("range", range.upper)
             bytes.appendTimestamp(timestamp)
@@ -108,13 +112,18 @@ extension PartitionRequest {
             let hasTime = try reader.flag("has time")
             let term = Term(try reader.number("term"))
             self = .timestamps(count: count, clock: clock, hasTime: hasTime, term: term)
-        case Tag.read:
-            let keys = try reader.keys("keys")
-            let timestamp = try reader.flag("timestamp") ? try reader.timestamp("timestamp") : nil
-            let attempt = try reader.flag("attempt") ? try reader.transactionID("attempt") : nil
-            self = .read(keys: keys, at: timestamp, attempt: attempt)
-        case Tag.scan: self = try Self.scan(from: &reader, isReversed: false)
-        case Tag.reverseScan: self = try Self.scan(from: &reader, isReversed: true)
+        case Tag.read: self = try Self.read(from: &reader, valueBytes: nil)
+        case Tag.partialRead:
+            let valueBytes = try reader.count("value bytes", upTo: ScanLimit.mostBytes)
+            self = try Self.read(from: &reader, valueBytes: valueBytes)
+        case Tag.scan: self = try Self.scan(from: &reader, like: ScanLimit())
+        case Tag.reverseScan:
+            self = try Self.scan(from: &reader, like: ScanLimit(entries: .max, valueBytes: nil, isReversed: true))
+        case Tag.partialScan:
+            let valueBytes = try reader.count("value bytes", upTo: ScanLimit.mostBytes)
+            let kind = ScanLimit(entries: .max, valueBytes: valueBytes, isReversed: try reader.flag("reversed"))
+            self = try Self.scan(from: &reader, like: kind)
+        case Tag.count: self = try Self.scan(from: &reader, like: .counting)
         case Tag.commitOnce: self = .commitOnce(try OneRoundRequest(from: &reader))
         case Tag.primaryCommit:
             var request = try OneRoundRequest(from: &reader)
@@ -145,14 +154,33 @@ extension PartitionRequest {
         try reader.expectEnd("request")
     }
 
-    private static func scan(from reader: inout FieldReader, isReversed: Bool) throws(FieldError) -> PartitionRequest {
+    private static func appendKind(of limit: ScanLimit, to bytes: inout [UInt8]) {
+        if limit.onlyCounts { return bytes.append(Tag.count) }
+        guard let valueBytes = limit.valueBytes else {
+            return bytes.append(limit.isReversed ? Tag.reverseScan : Tag.scan)
+        }
+        bytes.append(Tag.partialScan)
+        bytes.appendNumber(valueBytes)
+        bytes.append(limit.isReversed ? 1 : 0)
+    }
+
+    private static func read(from reader: inout FieldReader, valueBytes: Int?) throws(FieldError) -> PartitionRequest {
+        let keys = try reader.keys("keys")
+        let timestamp = try reader.flag("timestamp") ? try reader.timestamp("timestamp") : nil
+        let attempt = try reader.flag("attempt") ? try reader.transactionID("attempt") : nil
+        return .read(keys: keys, at: timestamp, attempt: attempt, valueBytes: valueBytes)
+    }
+
+    private static func scan(
+        from reader: inout FieldReader,
+        like kind: ScanLimit
+    ) throws(FieldError) -> PartitionRequest {
         let range = try reader.range("range")
         let timestamp = try reader.timestamp("timestamp")
-        var limit = ScanLimit(
+        let limit = kind.reduced(
             entries: try reader.count("entries", upTo: ScanLimit.mostEntries),
             bytes: try reader.count("bytes", upTo: ScanLimit.mostBytes)
         )
-        limit.isReversed = isReversed
         try limit.check()
         return .scan(range, at: timestamp, limit: limit)
     }

@@ -8,7 +8,8 @@ enum PartitionRequest: Hashable, Sendable {
     /// ``RaftCore/isConfirmed(by:in:)``.
     case timestamps(count: Int, clock: UInt64, hasTime: Bool, term: Term)
     /// Reads keys at a timestamp, or their latest versions. The intents of `attempt` do not block the read.
-    case read(keys: [[UInt8]], at: Timestamp?, attempt: TransactionID?)
+    /// For `valueBytes`, see ``ScanLimit/valueBytes``.
+    case read(keys: [[UInt8]], at: Timestamp?, attempt: TransactionID?, valueBytes: Int? = nil)
     /// Scans a range at a timestamp.
     case scan(KeyRange, at: Timestamp, limit: ScanLimit)
     /// A whole transaction or a primary commit; see ``OneRoundCommit``. The leader fetches its timestamp.

@@ -19,6 +19,7 @@ extension PartitionResponse {
         static let tooOld: UInt8 = 12
         static let unreadable: UInt8 = 13
         static let changes: UInt8 = 14
+        static let countedPage: UInt8 = 30
     }
 
     private static let textBytes = 4 << 10
@@ -40,7 +41,14 @@ extension PartitionResponse {
                 entry?.encode(into: &bytes)
             }
         case .page(let page):
-            bytes.append(Tag.page)
+            if page.counted == RangeSize() {
+                bytes.append(Tag.page)
+            } else {
+                bytes.append(Tag.countedPage)
+                for number in [page.counted.keys, page.counted.keyBytes, page.counted.valueBytes] {
+                    bytes.appendNumber(number)
+                }
+            }
             bytes.appendNumber(page.entries.count)
             for entry in page.entries {
                 bytes.appendString(entry.key[...])
@@ -92,6 +100,7 @@ extension PartitionResponse {
             guard first < .mintedEnd else { throw FieldError("first", "must be below \(Timestamp.mintedEnd)") }
             self = .timestamps(first: first)
         case Tag.entries: self = .entries(try Self.entries(from: &reader))
+        case Tag.countedPage: self = .page(try Self.countedPage(from: &reader))
         case Tag.page: self = .page(try Self.page(from: &reader))
         case Tag.changes: self = .changes(try ChangesPage(from: &reader))
         case Tag.outcome: self = .outcome(try TransactionOutcome(from: &reader))
@@ -124,6 +133,18 @@ extension PartitionResponse {
         return entries
     }
 
+    private static func countedPage(from reader: inout FieldReader) throws(FieldError) -> EntryPage {
+        // Far above what one response counts, and low enough that sums do not overflow.
+        let limit = 1 << 40
+        var size = RangeSize()
+        size.keys = try reader.count("keys", upTo: limit)
+        size.keyBytes = try reader.count("key bytes", upTo: limit)
+        size.valueBytes = try reader.count("value bytes", upTo: limit)
+        var page = try page(from: &reader)
+        page.counted = size
+        return page
+    }
+
     private static func page(from reader: inout FieldReader) throws(FieldError) -> EntryPage {
         let count = try reader.count("entries", upTo: ScanLimit.mostEntries)
         var entries: [EntryPage.Entry] = []
@@ -137,8 +158,15 @@ extension PartitionResponse {
 }
 
 extension StoredEntry {
+    /// Precedes the number of omitted bytes, which precedes the content.
+    private static var partialTag: UInt8 { 2 }
+
     func encode(into bytes: inout [UInt8]) {
         bytes.appendFixed(version.rawValue)
+        if omittedBytes > 0 {
+            bytes.append(Self.partialTag)
+            bytes.appendNumber(omittedBytes)
+        }
         switch content {
         case .bytes(let value):
             bytes.append(0)
@@ -151,11 +179,13 @@ extension StoredEntry {
 
     init(from reader: inout FieldReader) throws(FieldError) {
         let version = try reader.timestamp("version")
+        let omittedBytes = reader.skip(Self.partialTag) ? try reader.count("omitted", upTo: ScanLimit.mostBytes) : 0
         if try reader.flag("content") {
             self.init(.counter(try reader.fixed("counter", as: Int64.self)), version: version)
         } else {
             self.init(.bytes(Array(try reader.string("value", upTo: TransactionLimits.valueBytes))), version: version)
         }
+        omitted = UInt32(omittedBytes)
     }
 }
 

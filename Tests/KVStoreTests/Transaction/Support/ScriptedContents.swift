@@ -45,7 +45,9 @@ struct ScriptedContents: PartitionContents {
 
     func anchor(of attempt: TransactionID) -> [UInt8]? { held.first { $0.holder.id == attempt }?.key }
 
-    func read(_ keys: [[UInt8]], at timestamp: Timestamp?) -> PartitionResponse { .entries(keys.map { entries[$0] }) }
+    func read(_ keys: [[UInt8]], at timestamp: Timestamp?, valueBytes: Int?) -> PartitionResponse {
+        .entries(keys.map { entries[$0] })
+    }
 
     func scan(_ range: KeyRange, at timestamp: Timestamp, limit: ScanLimit) -> PartitionResponse {
         let found = entries.keys.filter { range.contains($0) }.sorted { KeyOrder.compare($0, $1) < 0 }

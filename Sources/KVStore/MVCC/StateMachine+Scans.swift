@@ -1,0 +1,47 @@
+/// Scans that use and maintain the caches of empty and deleted ranges. They run on the state machine's thread.
+extension StateMachine {
+    /// Like ``PartitionReader/entries(in:at:limit:)``. The page says whether the budget has interrupted it.
+    func entries(
+        in range: KeyRange,
+        at timestamp: Timestamp,
+        limit: ScanLimit,
+        budget: ReadBudget = .unlimited
+    ) throws(StateMachineError) -> EntryPage {
+        try PartitionReader.check(range, limit)
+        var walk = try walk(over: range, at: timestamp, isReversed: limit.isReversed, budget: budget)
+        if emptyRanges.covers(range) { return EntryPage(entries: [], next: nil) }
+        var page: EntryPage
+        do { page = try walk.page(of: engine, limit: limit) } catch { throw StateMachineError(error) }
+        page.interruption = walk.interruption
+        updateEmptyRanges { cache in
+            if !walk.hasSeenRows, walk.found.isEmpty, page.next == nil { cache.insert(range) }
+            for gap in walk.found { cache.deleted.insert(gap) }
+        }
+        return page
+    }
+
+    /// Returns a walk that is valid for the present state of the engine, or a snapshot of it.
+    func walk(
+        over range: KeyRange,
+        at timestamp: Timestamp,
+        isReversed: Bool,
+        budget: ReadBudget
+    ) throws(StateMachineError) -> RangeWalk {
+        let safePoint = facts.safePoint
+        guard timestamp >= safePoint else { throw .belowSafePoint(safePoint) }
+        var walk = RangeWalk(keys, over: range, at: timestamp, isReversed: isReversed, budget: budget)
+        walk.known = emptyRanges.deleted.gaps(in: range)
+        if walk.known.contains(where: { $0.newest > timestamp }) { walk.laterWrites = recentWrites(after: timestamp) }
+        return walk
+    }
+
+    /// See ``DeletedRanges/prune(keeping:)``.
+    func pruneGaps() { updateEmptyRanges { $0.deleted.prune(keeping: hasManyRows) } }
+
+    private func hasManyRows(in range: KeyRange) -> Bool {
+        let budget = ReadBudget(rows: DeletedRanges.minRows, maxSkipped: DeletedRanges.minRows)
+        var walk = RangeWalk(keys, over: range, at: .max, isReversed: false, budget: budget)
+        // After an error the gap is dropped, so that the next scan meets the error too.
+        return (try? walk.visit(engine) { _, _, _ in true }) != nil
+    }
+}
