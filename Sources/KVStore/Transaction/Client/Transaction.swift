@@ -138,6 +138,14 @@ public final class Transaction {
         checks.append(TransactionDraft.Check(key: key, condition))
     }
 
+    /// Makes the transaction commit only if nothing in a range was written after a timestamp, as if it had scanned the
+    /// range then. That timestamp becomes its snapshot, so it must not have read anything.
+    package func require(_ range: KeyRange, unchangedSince timestamp: Timestamp) {
+        precondition(snapshot == nil, "a transaction has only one snapshot")
+        snapshot = Snapshot(backend, at: timestamp)
+        ranges.append(range)
+    }
+
     /// Sets a key's value unconditionally.
     public func put(_ value: [UInt8], at key: [UInt8]) {
         // Overwriting an insert keeps its absence check.
