@@ -102,7 +102,7 @@ struct AppliedContents: PartitionContents {
 extension IntentMode {
     init(_ mode: ClaimMode) {
         switch mode {
-        case .exclusive: self = .exclusive
+        case .exclusive, .overwriting: self = .exclusive
         case .shared: self = .shared
         case .additive: self = .additive
         }

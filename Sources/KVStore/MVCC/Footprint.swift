@@ -5,15 +5,18 @@ struct Footprint {
     struct Use {
         let key: ArraySlice<UInt8>
         fileprivate(set) var mode: IntentMode
-        let change: KeyChange?
+        fileprivate(set) var change: KeyChange?
         /// See ``TransactionDraft/Change/isNew``.
         fileprivate(set) var isNew: Bool
+        /// See ``TransactionDraft/Change/isCounted``.
+        let isCounted: Bool
 
         /// A key that is written but not read.
-        init(_ key: ArraySlice<UInt8>, _ change: KeyChange, isNew: Bool) {
+        init(_ key: ArraySlice<UInt8>, _ change: KeyChange, isNew: Bool, isCounted: Bool = false) {
             self.key = key
             self.change = change
             self.isNew = isNew
+            self.isCounted = isCounted
             mode = if case .add = change { .additive } else { .exclusive }
         }
 
@@ -22,6 +25,7 @@ struct Footprint {
             self.key = key
             change = nil
             isNew = false
+            isCounted = false
             mode = .shared
         }
     }
@@ -71,6 +75,16 @@ struct Footprint {
         // Reading a key and adding to it requires exclusive access.
         uses[index].mode = .exclusive
         uses[index].isNew = false
+    }
+
+    /// Completes the values of counted puts from the versions that they replace; see ``WriteCount``.
+    mutating func countWrites(over found: FoundVersions) {
+        for replaced in found.all where uses[replaced.index].isCounted {
+            guard case .put(let value)? = uses[replaced.index].change else { continue }
+            let previous = replaced.latest.row.dropFirst(CurrentVersion.headerBytes)
+            let counted = WriteCount.value(value, after: previous, version: replaced.latest.version.timestamp)
+            uses[replaced.index].change = .put(counted[...])
+        }
     }
 
     /// The key under which a single-part transaction's record, or a participant's record of this part, is stored. It is

@@ -45,6 +45,8 @@ public struct TransactionDraft: Hashable, Sendable {
         /// Whether this inserts a key that can never have existed, as proven by another insert in the same transaction
         /// whose key has the same new id. The store then skips the lookup. Requires feature level 2.
         public var isNew = false
+        /// Whether this puts a value that begins with a ``WriteCount``. Requires feature level 6.
+        package var isCounted = false
 
         public enum Kind: Hashable, Sendable {
             /// Sets the value. Refused if the key is a counter.

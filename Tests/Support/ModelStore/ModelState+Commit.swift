@@ -90,7 +90,10 @@ extension ModelState {
         switch change.kind {
         case .put(let value):
             if case .counter = before { throw .refused(.wrongType, key: change.key) }
-            return .bytes(value)
+            guard change.isCounted, case .bytes(let previous) = before, let version = entry(change.key)?.version else {
+                return .bytes(value)
+            }
+            return .bytes(WriteCount.value(value[...], after: previous[...], version: version))
         case .insert(let value):
             guard before == nil else { throw .refused(.checkFailed, key: change.key) }
             return .bytes(value)

@@ -79,7 +79,7 @@ extension EntryApplier {
         term: Term
     ) throws(StateMachineError) -> TransactionOutcome {
         let commit = step.head
-        let footprint = step.footprint
+        var footprint = step.footprint
         let timestamp = commit.timestamp
         guard commit.term == term else { return .wrongTerm }
         guard owns(footprint, epoch: commit.epoch) else { return .wrongPartition(epoch: facts.epoch) }
@@ -96,6 +96,7 @@ extension EntryApplier {
             return .committed(timestamp)
         }
         if let obstacle = try obstacle(to: footprint, found, of: id, at: timestamp) { return obstacle }
+        footprint.countWrites(over: found)
         for useIndex in footprint.uses.indices {
             guard let change = footprint.uses[useIndex].change else { continue }
             try write(change, of: footprint.uses[useIndex].key, over: found[useIndex], at: timestamp)
@@ -137,7 +138,7 @@ extension EntryApplier {
     }
 
     private mutating func apply(_ prepare: TransactionPrepare) throws(StateMachineError) -> TransactionOutcome {
-        let footprint = Footprint(prepare.draft)
+        var footprint = Footprint(prepare.draft)
         guard owns(footprint, epoch: prepare.epoch) else { return .wrongPartition(epoch: facts.epoch) }
         let isHome = facts.owns(prepare.primary)
         let record = isHome ? try record(of: prepare.id, at: prepare.primary[...]) : nil
@@ -157,6 +158,7 @@ extension EntryApplier {
         // The commit timestamp must be above every existing version.
         let floor = max(prepare.floor, found.newest)
         guard floor < prepare.deadline else { return .tooLate }
+        footprint.countWrites(over: found)
         hold(footprint, found, prepare, floor: floor)
         if isHome { try putPending(prepare, over: record) }
         return .prepared

@@ -26,7 +26,8 @@ struct DraftParts {
         checks = draft.checks.map { Check(key: $0.key[...], condition: $0.condition) }
         changes.reserveCapacity(draft.changes.count)
         for change in draft.changes {
-            append(Footprint.Use(change.key[...], KeyChange(change.kind), isNew: change.isNew))
+            let kind = KeyChange(change.kind)
+            append(Footprint.Use(change.key[...], kind, isNew: change.isNew, isCounted: change.isCounted))
         }
     }
 
@@ -55,8 +56,7 @@ struct DraftParts {
         changes.reserveCapacity(min(count, reader.remaining / 3))
         for _ in 0..<count {
             let key = try reader.keyPart("changes")
-            let (change, isNew) = try reader.draftedChange()
-            append(Footprint.Use(key, change, isNew: isNew))
+            append(try reader.draftedChange(of: key))
         }
         try validate(readBytes: bytesBefore - reader.remaining)
     }

@@ -8,6 +8,7 @@
 ///     condition   1 exists │ 2 is absent │ 3 has version, and a timestamp
 ///     change      1 put, value │ 2 insert, value │ 3 delete │ 4 add, addition
 ///                 5 insert, value, at a new key: see ``Change/isNew``; only in drafts
+///                 6 put, value, with a ``WriteCount``; only in drafts
 ///     addition    delta: 8 bytes │ 1 for a floor + 2 for a ceiling │ floor: 8 bytes │ ceiling: 8 bytes
 extension TransactionDraft {
     static let reserveTag: UInt8 = 8
@@ -47,6 +48,9 @@ extension TransactionDraft {
             if change.isNew, case .insert(let value) = change.kind {
                 bytes.append(ChangeTag.insertNew)
                 bytes.appendString(value[...])
+            } else if change.isCounted, case .put(let value) = change.kind {
+                bytes.append(ChangeTag.putCounted)
+                bytes.appendString(value[...])
             } else {
                 bytes.appendChange(change.kind)
             }
@@ -76,7 +80,9 @@ extension TransactionDraft {
             ranges: parts.ranges,
             checks: parts.checks.map { Check(key: Array($0.key), $0.condition) },
             changes: parts.changes.compactMap { use in
-                use.change.map { Change(key: Array(use.key), $0.kind, isNew: use.isNew) }
+                var change = use.change.map { Change(key: Array(use.key), $0.kind, isNew: use.isNew) }
+                change?.isCounted = use.isCounted
+                return change
             }
         )
         origin = parts.origin
@@ -107,6 +113,7 @@ private enum ChangeTag {
     static let delete: UInt8 = 3
     static let add: UInt8 = 4
     static let insertNew: UInt8 = 5
+    static let putCounted: UInt8 = 6
 }
 
 extension [UInt8] {
@@ -137,11 +144,12 @@ extension [UInt8] {
 extension FieldReader {
     mutating func change() throws(FieldError) -> KeyChange { try change(try byte("change")) }
 
-    /// Reads a draft's change and whether its key is new.
-    mutating func draftedChange() throws(FieldError) -> (KeyChange, isNew: Bool) {
-        let tag = try byte("change")
-        let isNew = tag == ChangeTag.insertNew
-        return (try change(isNew ? ChangeTag.insert : tag), isNew)
+    mutating func draftedChange(of key: ArraySlice<UInt8>) throws(FieldError) -> Footprint.Use {
+        switch try byte("change") {
+        case ChangeTag.insertNew: Footprint.Use(key, try change(ChangeTag.insert), isNew: true)
+        case ChangeTag.putCounted: Footprint.Use(key, try change(ChangeTag.put), isNew: false, isCounted: true)
+        case let tag: Footprint.Use(key, try change(tag), isNew: false)
+        }
     }
 
     private mutating func change(_ tag: UInt8) throws(FieldError) -> KeyChange {

@@ -157,6 +157,16 @@ public final class Transaction {
         }
     }
 
+    /// Sets a key to a value that begins with the ``WriteCount`` of a first write. The partition completes it, so the
+    /// transaction must not read the key back. After the transaction's own delete or insert, it stays a first write.
+    package func putCounted(_ value: [UInt8], at key: [UInt8]) {
+        precondition(backend.level >= .countedPuts, "counted puts need feature level 6")
+        if changes[key]?.isCounted == false { return put(value, at: key) }
+        var change = TransactionDraft.Change(key: key, .put(value))
+        change.isCounted = true
+        changes.set(change)
+    }
+
     /// Inserts a value. The transaction is refused with `check-failed` if the key exists.
     ///
     /// - Parameter isNew: Pass true if the key contains a new id and the transaction also inserts a key made of that id
@@ -218,11 +228,11 @@ public final class Transaction {
         return try await begin().timestamp
     }
 
-    /// Returns the entries that the commit proves at its timestamp: those read, and those written except counters.
+    /// Returns the entries that the commit proves at its timestamp: those read, and those written as they were sent.
     func knownEntries(committedAt timestamp: Timestamp) -> SnapshotCache {
         var keys = reads.filter { changes[$0] == nil && partialValues[HashedKey($0)] == nil }
         var entries = keys.map { readValues[HashedKey($0)] ?? nil }
-        for change in changes.ordered {
+        for change in changes.ordered where !change.isCounted {
             switch change.kind {
             case .put(let value), .insert(let value): entries.append(StoredEntry(.bytes(value), version: timestamp))
             case .delete: entries.append(nil)

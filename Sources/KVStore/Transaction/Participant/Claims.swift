@@ -6,11 +6,15 @@ enum ClaimMode: Hashable, Sendable {
     case shared
     /// Adds to a counter, concurrently with other additions.
     case additive
+    /// Puts in a one-round commit, concurrently with other such puts. They need no order here: one that is applied after
+    /// a put with a later timestamp is proposed again. A delete cannot take part, because deleting an absent key leaves
+    /// no version to compare with.
+    case overwriting
 
-    /// Only shared with shared and additive with additive are compatible.
+    /// Each mode but `exclusive` is compatible with itself, and none with another.
     func isCompatible(with other: ClaimMode) -> Bool {
         switch (self, other) {
-        case (.shared, .shared), (.additive, .additive): true
+        case (.shared, .shared), (.additive, .additive), (.overwriting, .overwriting): true
         default: false
         }
     }
@@ -24,7 +28,7 @@ struct Claims: Hashable, Sendable {
     struct Claim: Hashable, Sendable {
         /// The key, as a slice of the decoded transaction.
         let part: ArraySlice<UInt8>
-        let mode: ClaimMode
+        fileprivate(set) var mode: ClaimMode
         /// The key's hash, cached because the key is looked up repeatedly.
         let hash: UInt64
 
@@ -57,6 +61,16 @@ struct Claims: Hashable, Sendable {
     }
 
     init(of draft: TransactionDraft) { self.init(of: DraftParts(draft)) }
+
+    /// A put of a key that the draft also reads or checks still excludes other puts, through its shared claim.
+    init(ofOneRound draft: DraftParts) {
+        self.init(of: draft)
+        guard draft.origin == nil else { return }
+        let firstChange = points.count - draft.changes.count
+        for index in draft.changes.indices {
+            if case .put? = draft.changes[index].change { points[firstChange + index].mode = .overwriting }
+        }
+    }
 }
 
 extension Footprint.Use {

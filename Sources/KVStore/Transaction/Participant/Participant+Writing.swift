@@ -234,7 +234,7 @@ extension PartitionRequest {
     /// The step's claims; nil if it takes no latches.
     var claims: Claims? {
         switch self {
-        case .commitOnce(let request): Claims(of: request.draft.parts)
+        case .commitOnce(let request): Claims(ofOneRound: request.draft.parts)
         case .prepare(let prepare): Claims(of: prepare.draft)
         default: nil
         }
