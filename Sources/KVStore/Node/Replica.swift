@@ -51,16 +51,18 @@ final class Replica {
         if let cached = batch.entries { entries = cached } else { entries = try read(batch, log, maxBytes: maxBytes) }
         // A comparison needs the data exactly as its entry leaves it.
         let marker = entries.firstIndex(where: ReplicaComparison.isMarker)
-        var rest: [Entry]?
-        if let marker {
-            if batch.entries != nil { rest = Array(entries[(marker + 1)...]) }
-            entries.removeSubrange((marker + 1)...)
+        if let marker { entries.removeSubrange((marker + 1)...) }
+        let outcomes = try callMachine(partition) { () throws(StateMachineError) in
+            try machine.apply(entries, maxReplacedBytes: EntryApplier.maxBatchBytes)
         }
+        if outcomes.count < entries.count { entries.removeSubrange(outcomes.count...) }
         guard let last = entries.last else { preconditionFailure("committed entries must be in the log") }
-        let outcomes = try callMachine(partition) { () throws(StateMachineError) in try machine.apply(entries) }
-        applying =
-            last.index < batch.last ? CommittedEntries(first: last.index.next, last: batch.last, entries: rest) : nil
-        if marker != nil, machine.state.position == last.position {
+        applying = nil
+        if last.index < batch.last {
+            let rest = batch.entries.map { Array($0[entries.count...]) }
+            applying = CommittedEntries(first: last.index.next, last: batch.last, entries: rest)
+        }
+        if marker == entries.count - 1, machine.state.position == last.position {
             scan = try callMachine(partition) { () throws(StateMachineError) in try ChecksumScan(machine.reader) }
         }
         core.applied(through: last.index)

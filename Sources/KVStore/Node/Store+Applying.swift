@@ -67,9 +67,10 @@ extension Store {
     private static var applicationRetryTicks: Int { 20 }
 
     private func applyNext(of replica: Replica, _ pass: inout Pass) throws(StoreError) {
+        let replacedBefore = replica.machine.garbage.versionBytes
         let applied = try replica.applyNext(from: log, maxBytes: options.raft.maxApplyBytes)
         if replica.scan != nil { scanning.insert(replica.partition) }
-        var bytes = 0
+        var bytes = replica.machine.garbage.versionBytes - replacedBefore
         for entry in applied.entries { bytes += max(1, entry.payload.sizeBytes) }
         pass.bytes += bytes
         // Followers usually have no pending commands.

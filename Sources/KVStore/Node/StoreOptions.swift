@@ -16,8 +16,8 @@ public struct StoreOptions: Sendable, Hashable {
     public var maxPendingReads = 100_000
     /// The timeout for a read, in ticks. Its request to the leader may have been lost.
     public var readTimeoutTicks = 100
-    /// The budget of payload bytes applied per completion or advance of a turn. The batch that reaches the limit is
-    /// still applied in full.
+    /// The budget of bytes applied per completion or advance of a turn: payloads, and the values that they replace. The
+    /// batch that reaches the limit is still applied in full.
     public var applyBytesPerTurn = 4 << 20
     /// How long an up-to-date follower defers applying entries in order to batch them, in ticks. Entries are not
     /// deferred while a request waits for them. Stale reads lag by up to this much more.

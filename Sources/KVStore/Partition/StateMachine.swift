@@ -91,8 +91,13 @@ public final class StateMachine {
     /// Applies committed entries, in one engine batch if possible, and returns their outcomes.
     ///
     /// The entries must be contiguous. Those already applied are skipped; the rest must directly follow the applied
-    /// position. The caller must keep a batch well below ``EngineLimits/batchBytes``, which the engine enforces.
+    /// position.
     public func apply(_ entries: [Entry]) throws(StateMachineError) -> [AppliedEntry] {
+        try apply(entries, maxReplacedBytes: .max)
+    }
+
+    /// Stops after the entry with which the values that were moved to the history reach `maxReplacedBytes`.
+    func apply(_ entries: [Entry], maxReplacedBytes: Int) throws(StateMachineError) -> [AppliedEntry] {
         if isOutdated { try reload() }
         let start = try firstUnapplied(entries)
         var applied: [AppliedEntry] = []
@@ -112,8 +117,10 @@ public final class StateMachine {
         fresh.reserveCapacity(entries.count - start)
         for entry in entries[start...] { fresh.append(try DecodedEntry(entry)) }
         try write(hasConditions: fresh.contains { $0.hasConditions }) { () throws(StateMachineError) in
+            let replacedBefore = applier.garbage.versionBytes
             for entry in fresh {
                 applied.append(AppliedEntry(index: entry.position.index, outcome: try applier.apply(entry)))
+                if applier.garbage.versionBytes - replacedBefore >= maxReplacedBytes { break }
             }
         }
         return applied

@@ -42,11 +42,11 @@ extension EntryApplier {
     ) throws(StateMachineError) -> LatestVersion? {
         if isRemembered, let known = versions.latest(of: key, in: keys.partition) { return known }
         try writeEarlier(changing: key)
-        if isRemembered { return try versions.read(key, whole: whole, keys, from: engine) }
+        if isRemembered { return try limited(versions.read(key, whole: whole, keys, from: engine), of: key) }
         let engineKey = keys.current(key)
         let row = try callEngine { () throws(EngineError) in try engine.value(of: engineKey, upTo: .max) }
         guard let row else { return nil }
-        return try damaged { () throws(FieldError) in try LatestVersion(row: row) }
+        return try limited(damaged { () throws(FieldError) in try LatestVersion(row: row) }, of: key)
     }
 
     /// Returns the latest versions of the keys that a transaction writes, in the order of its intents.
@@ -179,7 +179,7 @@ extension EntryApplier {
         switch change {
         case .put(let value), .insert(let value):
             if let found {
-                keep(found, of: key)
+                try keepWhole(found, of: key)
                 setCurrent(key, LatestVersion(value, timestamp))
             } else {
                 // A key's first version needs no cache update; see ``VersionCache``.
@@ -187,7 +187,7 @@ extension EntryApplier {
             }
         case .delete:
             guard let found, found.version.exists else { return }
-            keep(found, of: key)
+            try keepWhole(found, of: key)
             setCurrent(key, LatestVersion(CurrentVersion(.tombstone, timestamp)))
         case .add(let addition):
             _ = try add(addition, to: key, over: found, at: timestamp)
@@ -243,7 +243,7 @@ extension EntryApplier {
     }
 
     /// Moves a key's latest version to its history.
-    private mutating func keep(_ found: LatestVersion, of key: ArraySlice<UInt8>) {
+    mutating func keep(_ found: LatestVersion, of key: ArraySlice<UInt8>) {
         let content: HistoryEntry.Content =
             switch found.version.kind {
             case .tombstone: .tombstone

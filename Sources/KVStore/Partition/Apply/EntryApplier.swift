@@ -33,6 +33,7 @@ struct EntryApplier {
     var emptyRanges = EmptyRanges()
     var garbage = GarbageCounts()
     var batch = WriteBatch()
+    var replacedValues = ReplacedValues()
     /// A reusable buffer for encoding rows.
     var scratchRow: [UInt8] = []
     /// The number of changes in the batch before the current entry.
@@ -104,6 +105,8 @@ struct EntryApplier {
 
     /// Applies the next entry.
     mutating func apply(_ entry: DecodedEntry) throws(StateMachineError) -> AppliedEntry.Outcome {
+        if batch.sizeBytes >= Self.maxBatchBytes { try write() }
+        replacedValues = ReplacedValues()
         earlierChanges = batch.count
         let outcome: AppliedEntry.Outcome
         switch entry.content {

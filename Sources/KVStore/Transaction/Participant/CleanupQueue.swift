@@ -7,11 +7,15 @@ struct CleanupQueue: Hashable {
     /// The request of each resolution.
     private(set) var numbers: [UInt64] = []
     private(set) var settlements: [CleanupBatch.Settlement] = []
+    /// An estimate of what the resolutions write.
+    private var bytes = 0
+
+    private static let maxBytes = 2 * EntryApplier.maxBatchBytes
 
     var isEmpty: Bool { resolutions.isEmpty && settlements.isEmpty }
 
     /// Whether the batch must be taken before anything is added.
-    var isFull: Bool { max(resolutions.count, settlements.count) >= CleanupBatch.maxItems }
+    var isFull: Bool { max(resolutions.count, settlements.count) >= CleanupBatch.maxItems || bytes >= Self.maxBytes }
 
     /// Adds a step if it is a resolution that can share an entry, and returns whether it is.
     mutating func add(_ step: TransactionCommand, for number: UInt64, in machine: StateMachine) -> Bool {
@@ -20,6 +24,9 @@ struct CleanupQueue: Hashable {
         guard resolution.isBatchable(machine.facts, machine.intents) else { return false }
         resolutions.append(resolution)
         numbers.append(number)
+        for part in machine.intents.parts(of: id) {
+            for intent in part.intents { bytes += intent.resolvedBytes }
+        }
         return true
     }
 
@@ -38,5 +45,17 @@ struct CleanupQueue: Hashable {
         guard commit.draft.expectedBytes + rangeBytes < CommandLimits.commandBytes / 2 else { return }
         commit.settlements = settlements
         settlements = []
+    }
+}
+
+extension KeyIntent {
+    /// Includes the longest old value that the applier does not limit by itself.
+    fileprivate var resolvedBytes: Int {
+        switch change {
+        case .put(let value)?: key.count + value.count + VersionCache.maxRowBytes
+        case .insert(let value)?: key.count + value.count
+        case .delete?: key.count + VersionCache.maxRowBytes
+        case .add?, nil: key.count
+        }
     }
 }
