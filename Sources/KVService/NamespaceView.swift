@@ -26,7 +26,7 @@ package final class NamespaceView: Sendable {
     var database: Database { runtime.shared.database }
     var layout: NamespaceKeys { runtime.layout }
 
-    /// Refuses new data over the quota, and while a disk is filling up.
+    /// Refuses new data over the quota, and while most disks of one of its partitions are filling up.
     func checkSpace() throws {
         guard !namespace.isOverQuota else {
             throw ServiceError(
@@ -37,7 +37,7 @@ package final class NamespaceView: Sendable {
                 """
             )
         }
-        guard runtime.shared.direct?.pressure.isDiskTight != true else { throw TransactionError.diskFull }
+        if runtime.shared.direct?.pressure.isDiskTight(in: layout.all) == true { throw TransactionError.diskFull }
     }
 
     /// Refuses a time before a restore or recovery, whose data this cluster does not have.

@@ -155,7 +155,7 @@ import Testing
         let (world, shop) = try await World.make()
         let lease = try await shop.grant()
         try await shop.put("a")
-        world.model.pressure = NodePressure(isDiskTight: true)
+        world.model.pressure = NodePressure(tightRanges: [KeyRange([0x00], [0xFF])])
         await #expect(throws: TransactionError.diskFull) { try await shop.put("b") }
         _ = try await shop.renewLease(lease)
         try await shop.keys.delete(b("a"))

@@ -1,4 +1,5 @@
-// A file system that reports each failed table read to the current `ReadMonitor`.
+// A file system that reports each failed table read to the current `ReadMonitor`, and that lets RocksDB's info log
+// survive a full disk.
 
 #include <rocksdb/env.h>
 #include <rocksdb/file_system.h>
@@ -50,11 +51,40 @@ private:
     const TableFormat format_;
 };
 
+/// Drops what it cannot write. RocksDB's logger goes on writing after an error, which fails an assertion.
+class InfoLogFile final : public FSWritableFileOwnerWrapper {
+public:
+    using FSWritableFileOwnerWrapper::FSWritableFileOwnerWrapper;
+
+    IOStatus Append(const Slice &data, const IOOptions &options, IODebugContext *debug) override {
+        target()->Append(data, options, debug).PermitUncheckedError();
+        return IOStatus::OK();
+    }
+
+    IOStatus Append(const Slice &data, const IOOptions &options, const DataVerificationInfo &,
+                    IODebugContext *debug) override {
+        return Append(data, options, debug);
+    }
+};
+
 class CheckedFileSystem final : public FileSystemWrapper {
 public:
     CheckedFileSystem() : FileSystemWrapper(FileSystem::Default()) {}
 
     const char *Name() const override { return "gala.checked"; }
+
+    /// The wrapper's own implementation would bypass `NewWritableFile`.
+    IOStatus NewLogger(const std::string &path, const IOOptions &options, std::shared_ptr<Logger> *result,
+                       IODebugContext *debug) override {
+        return FileSystem::NewLogger(path, options, result, debug);
+    }
+
+    IOStatus NewWritableFile(const std::string &path, const FileOptions &options,
+                             std::unique_ptr<FSWritableFile> *result, IODebugContext *debug) override {
+        IOStatus status = target()->NewWritableFile(path, options, result, debug);
+        if (status.ok() && Slice(path).ends_with("/LOG")) *result = std::make_unique<InfoLogFile>(std::move(*result));
+        return status;
+    }
 
     IOStatus NewRandomAccessFile(const std::string &path, const FileOptions &options,
                                  std::unique_ptr<FSRandomAccessFile> *result, IODebugContext *debug) override {

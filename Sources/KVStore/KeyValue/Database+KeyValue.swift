@@ -1,13 +1,20 @@
 /// What competes with applications for a node.
 package struct NodePressure: Hashable, Sendable {
-    /// Whether any node of the cluster is about to run out of disk space.
-    package var isDiskTight: Bool
+    /// The keys of the partitions whose majority is at least ``DiskLevel/tight``.
+    private let tightRanges: [KeyRange]
     /// The number of writes to the domain's keys that this node has applied, wherever their requests arrived.
     package var domainWrites: UInt64
 
-    package init(isDiskTight: Bool = false, domainWrites: UInt64 = 0) {
-        self.isDiskTight = isDiskTight
+    package init(tightRanges: [KeyRange] = [], domainWrites: UInt64 = 0) {
+        self.tightRanges = tightRanges
         self.domainWrites = domainWrites
+    }
+
+    /// Whether applications may not add data to some part of a range.
+    package func isDiskTight(in range: @autoclosure () -> KeyRange) -> Bool {
+        if tightRanges.isEmpty { return false }
+        let range = range()
+        return tightRanges.contains { $0.overlaps(range) }
     }
 }
 

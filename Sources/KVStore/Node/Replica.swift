@@ -26,6 +26,8 @@ final class Replica {
 
     /// The ids that the core was told are silent.
     var silentIDs: [NodeID] = []
+    /// The followers that get no entries for lack of disk space.
+    var pausedFollowers: [NodeID] = []
 
     struct PendingRead {
         let token: RequestToken

@@ -35,7 +35,7 @@ extension Store {
             try releaseReads()
             for id in ready.ids {
                 guard let replica = replicas[id] else { continue }
-                for envelope in replica.core.takeMessages() { outbox.add(envelope) }
+                for envelope in replica.core.takeMessages() where !replica.withholds(envelope) { outbox.add(envelope) }
             }
         }
         isFed = false

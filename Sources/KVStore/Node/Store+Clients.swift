@@ -13,19 +13,19 @@ extension Store {
     ) throws(RequestRefusal) {
         let bytes: [UInt8]
         do throws(FieldError) { bytes = try command.encoded() } catch { throw .invalid(error) }
-        try submit(encoded: bytes, needsSpace: command.needsSpace, to: partition, token: token)
+        try submit(encoded: bytes, need: command.spaceNeed, to: partition, token: token)
     }
 
     /// Proposes an encoded command that has already been validated.
     func submit(
         encoded bytes: [UInt8],
-        needsSpace: Bool = true,
+        need: SpaceNeed = .data,
         to partition: PartitionID,
         token: RequestToken
     ) throws(RequestRefusal) {
         guard let replica = replicas[partition] else { throw .unknownPartition }
         // Only a leader checks for space; other replicas respond with a leader hint.
-        if replica.core.role == .leader, !hasSpace(for: replica, needsSpace: needsSpace) { throw .diskFull }
+        if replica.core.role == .leader, !hasSpace(for: need, in: replica) { throw .diskFull }
         guard pendingCommands < options.maxPendingCommands,
             pendingCommands == 0 || pendingCommandBytes + bytes.count <= options.maxPendingCommandBytes
         else { throw .overloaded }

@@ -30,7 +30,8 @@ extension Store {
     @discardableResult
     private func complete(_ request: LogReadRequest, of replica: Replica, maxBytes: Int) throws(StoreError) -> Int {
         var entries: [Entry] = []
-        if let base = log.base(of: replica.partition), request.first > base.index {
+        let isPaused = replica.pausedFollowers.contains(request.follower)
+        if !isPaused, let base = log.base(of: replica.partition), request.first > base.index {
             entries = try callLog { () throws(LogError) in
                 try log.read(replica.partition, from: request.first, maxBytes: maxBytes)
             }

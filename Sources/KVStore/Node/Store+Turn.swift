@@ -89,7 +89,7 @@ extension Store {
     // MARK: Effects
 
     private func perform(_ effects: Effects, of replica: Replica) throws(StoreError) {
-        for envelope in effects.messages { outbox.add(envelope) }
+        for envelope in effects.messages where !replica.withholds(envelope) { outbox.add(envelope) }
         for notice in effects.notices { take(notice, of: replica) }
         if let write = effects.persist { try append(write, of: replica) }
         for request in effects.snapshots { outgoing.add(request, of: replica.partition) }

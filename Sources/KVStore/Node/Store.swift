@@ -99,14 +99,13 @@ public final class Store {
     var lastRead: UInt64 = 0
     /// The free space on the node's disk, which controls admission.
     public var room = DiskSpace.enough
-    /// See ``StoreLoopOptions/tightDiskBytes``.
-    var isDiskTight = false
+    /// The level at the last check of the free space; see ``diskLevel``.
+    var measuredDiskLevel = DiskLevel.ample
     /// The other nodes that report being short of disk space.
     public var nodesWithoutRoom: [NodeID] = []
-    /// Those among them that have spent their reserve, and those that have no space at all.
-    var nodesWithoutReserve: [NodeID] = []
-    var fullNodes: [NodeID] = []
-    /// The value of ``versionBytes`` at which this node's reserve is spent.
+    /// The levels of the other nodes whose disks are at least tight. Never iterated.
+    var peerDiskLevels: [NodeID: DiskLevel] = [:]
+    /// The value of ``versionBytes`` from which deletes must wait for garbage collection.
     var reserveEnd = 0
     /// The partitions whose logs are next compacted as far as possible.
     var trimmedLogs: [PartitionID] = []

@@ -128,7 +128,7 @@ public struct NodeState: Hashable, Sendable {
     public var isFull = false
     public var levels = NodeLevels.first
     var member: MemberReport?
-    /// Whether the node has too little disk space even for the writes that may use the reserve.
+    /// Whether the node has too little disk space even for deletes.
     var isReserveSpent = false
     /// How far the node's clock is ahead of cluster time, in milliseconds; nil if it has no cluster time.
     var clockSkew: Int64?
@@ -137,9 +137,6 @@ public struct NodeState: Hashable, Sendable {
     var isDiskTight = false
 
     var room: DiskSpace { isFull ? .nothing : shedsWrites ? .little : .enough }
-
-    /// Earlier releases report only that they are full.
-    var lacksReserve: Bool { isReserveSpent || isFull }
 
     var mayLead: Bool { !isDraining && !shedsWrites && !isEnding && !isFull && member?.damaged.isEmpty != false }
 }

@@ -95,7 +95,7 @@ public struct RoutingTable: Hashable, Sendable {
 
 extension KeyRange {
     /// Whether the ranges overlap.
-    fileprivate func overlaps(_ other: KeyRange) -> Bool {
+    func overlaps(_ other: KeyRange) -> Bool {
         KeyOrder.compare(lower, other.upper) < 0 && KeyOrder.compare(other.lower, upper) < 0
     }
 }

@@ -92,7 +92,7 @@ extension StoreLoop {
         }
         let submitted: Void? = try? submit(
             encoded: bytes,
-            needsSpace: step.needsSpace,
+            need: step.needsSpace ? .data : .upkeep,
             to: leadership.partition,
             for: requester
         )

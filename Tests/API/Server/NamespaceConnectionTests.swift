@@ -40,7 +40,7 @@ import Testing
             expect(
                 try await scene.client.send(.get, "/v1/kv/a", [.authorization: "Bearer \(key.secret)"]).status == 403
             )
-            backend.pressure = NodePressure(isDiskTight: true)
+            backend.pressure = NodePressure(tightRanges: [KeyRange([0x00], [0xFF])])
             expect(try await scene.send("PUT /kv/a/1 2", as: key).code == "disk-full")
             backend.pressure = NodePressure()
             try await scene.revoke(key)

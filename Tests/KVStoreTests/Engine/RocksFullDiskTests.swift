@@ -56,6 +56,23 @@ struct RocksFullDiskTests {
             try expectAll(of: try RocksEngine(options))
         }
     }
+
+    @Test("Opening without any space is an error, although the info log fails first", .enabled(if: SmallDisk.canBeMade))
+    func opening() async throws {
+        let root = try TemporaryDirectory.make()
+        await #expect(processExitsWith: .success) { [root = root as String] in
+            try SmallDisk.mount(at: root, megabytes: 8)
+            try SmallDisk.fill("\(root)/filler", megabytes: 8)
+            let options = RocksOptions(directory: "\(root)/data")
+            do {
+                _ = try RocksEngine(options)
+                fatalError("the engine was opened")
+            } catch EngineError.noSpace {
+                unlink("\(root)/filler")
+            }
+            try RocksEngine(options).close()
+        }
+    }
 }
 
 /// A file system in memory that only this process sees.

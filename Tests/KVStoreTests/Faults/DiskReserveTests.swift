@@ -57,7 +57,11 @@ import Testing
             nodes.cluster.run(milliseconds: 100)
         }
         #expect(refusals == [nil, nil, nil, nil, .diskFull])
-        nodes.run(seconds: 10)
+        nodes.run(seconds: 1)
+        #expect(nodes.loops.allSatisfy { $0.diskLevel(of: NodeID(1)) == .collecting })
+        // A lease's renewal does not wait with them.
+        expect(try nodes.commit(puts, mayUseReserve: true) == nil)
+        nodes.run(seconds: 9)
         expect(try nodes.rows(PartitionKeys.Space.history, near: keys[0]) == 0)
         expect(try nodes.commit([.init(key: large(4), .delete)]) == nil)
     }

@@ -24,6 +24,7 @@ extension StoreLoopError: CustomStringConvertible {
             "there is data but no log: this node has lost its Raft state and must not start; restore the log "
                 + "directory exactly as the node left it, never an older copy, or run `galactl node replace`. "
                 + "The others keep running as long as they are a majority"
+        case .engine(.noSpace(let text)): "the disk of the data directory is full: free some space on it (\(text))"
         case .engine(let error): "the engine cannot be opened: \(error)"
         case .store(let error): "the store cannot be started: \(error)"
         }

@@ -10,9 +10,9 @@ extension StoreLoop {
             isFull: store.spaceToLead == .nothing,
             levels: levels,
             member: memberReport,
-            isReserveSpent: store.shedsWrites && !store.hasReserve,
+            isReserveSpent: store.diskLevel >= .collecting,
             clockSkew: clockSkew,
-            isDiskTight: store.isDiskTight
+            isDiskTight: store.diskLevel >= .tight
         )
     }
 
@@ -26,9 +26,7 @@ extension StoreLoop {
             spreadTopology(options)
             requestStates(options)
         }
-        store.nodesWithoutRoom = peers.filter { state(of: $0)?.shedsWrites ?? false }
-        store.nodesWithoutReserve = store.nodesWithoutRoom.filter { state(of: $0)?.lacksReserve ?? false }
-        store.fullNodes = store.nodesWithoutRoom.filter { state(of: $0)?.isFull ?? false }
+        notePeerDisks(options)
         guard isFullScanDue(options) else { return }
         for transfer in placement.decideBalance(balanceView(options), at: ticks) {
             // A refusal means that this node is no longer the leader.

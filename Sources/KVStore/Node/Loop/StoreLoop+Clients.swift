@@ -20,13 +20,13 @@ extension StoreLoop {
     ) throws(RequestRefusal) {
         let bytes: [UInt8]
         do throws(FieldError) { bytes = try command.encoded() } catch { throw .invalid(error) }
-        let usesReserve = store.isAnyDiskShort && command.fitsReserve && store.admitsToReserve(in: partition)
-        try submit(encoded: bytes, needsSpace: command.needsSpace && !usesReserve, to: partition, for: requester)
+        let need = store.isAnyDiskShort ? command.spaceNeed : .data
+        try submit(encoded: bytes, need: need, to: partition, for: requester)
     }
 
     func submit(
         encoded command: [UInt8],
-        needsSpace: Bool = true,
+        need: SpaceNeed = .data,
         to partition: PartitionID,
         for requester: Requester<CommandResult>
     ) throws(RequestRefusal) {
@@ -34,8 +34,8 @@ extension StoreLoop {
         let token = lastToken + 1
         // The cluster's own records are small, and needed to back up a full cluster or to replace its nodes.
         let isMetadata = partition == Self.metaPartition && options.placement != nil
-        let needsSpace = needsSpace && !(isMetadata && store.admitsToReserve(in: partition))
-        try store.submit(encoded: command, needsSpace: needsSpace, to: partition, token: RequestToken(token))
+        let need = isMetadata && need == .data ? .promise : need
+        try store.submit(encoded: command, need: need, to: partition, token: RequestToken(token))
         lastToken = token
         commandRequesters[token] = requester
         wake()

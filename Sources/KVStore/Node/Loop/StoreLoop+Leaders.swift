@@ -62,7 +62,7 @@ extension StoreLoop {
 
     func announceLeaderships() {
         // In a smaller cluster, only a node that joins or leaves lacks replicas, and it gets no requests.
-        guard let topology, peers.count >= topology.replicationFactor else { return }
+        guard let topology, peers.count >= topology.replicationFactor || store.isAnyDiskShort else { return }
         var due: [(leadership: Leadership, members: [NodeID])] = []
         for partition in store.awake.ids {
             guard let leadership = ownLeadership(of: partition) else { continue }
@@ -76,7 +76,8 @@ extension StoreLoop {
         }
         if due.isEmpty { return }
         for other in peers where !store.silentNodes.contains(other) {
-            let usage = NodeUsage(leaderships: due.filter { !$0.members.contains(other) }.map(\.leadership))
+            let mayLag = store.diskLevel(of: other) >= .spent
+            let usage = NodeUsage(leaderships: due.filter { mayLag || !$0.members.contains(other) }.map(\.leadership))
             if usage.leaderships.isEmpty { continue }
             ask(other, about: Self.nodeItself, NodeRequest.leading(node, usage).encoded, patienceTicks: 1) { _ in }
         }

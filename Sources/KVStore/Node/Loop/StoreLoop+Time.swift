@@ -1,6 +1,6 @@
 internal import Raft
 
-/// Periodic work: ticks, keepalives, maintenance and disk space checks.
+/// Periodic work: ticks, keepalives and maintenance.
 extension StoreLoop {
     /// - Parameter keepaliveTicks: Peers that were sent nothing for so long get a keepalive; nil for none.
     func tick(keepaliveTicks: Int?) {
@@ -41,55 +41,10 @@ extension StoreLoop {
     private static var pressureTicks: Int { 10 }
 
     private func publishPressure() {
-        let isTight = store.isAnyDiskShort || store.isDiskTight || peers.contains { state(of: $0)?.isDiskTight == true }
-        view.set(NodePressure(isDiskTight: isTight, domainWrites: store.journal.domainWrites))
+        view.set(NodePressure(tightRanges: tightRanges, domainWrites: store.journal.domainWrites))
     }
 
-    // MARK: Disk space
-
-    /// Sheds writes before the disk fills up, since a full disk cannot even persist Raft state, and resumes them once
-    /// space is available.
-    ///
-    /// - Parameter engineBytes: The size of the engine's files. Only a compaction frees them, and it writes first.
-    func noteSpace(_ freeBytes: Int, engineBytes: Int) {
-        let forCompactions = options.reservedDiskBytes > 0 ? min(engineBytes, options.compactionDiskBytes) : 0
-        let usableBytes = max(0, freeBytes - forCompactions)
-        noteReserve(freeBytes)
-        store.isDiskTight = usableBytes < options.tightDiskBytes
-        if freeBytes < options.criticalDiskBytes {
-            shedWrites(.nothing)
-        } else if usableBytes < options.reservedDiskBytes {
-            shedWrites(.little)
-        } else if usableBytes >= options.resumeDiskBytes {
-            store.room = .enough
-            mustFlush = false
-        } else if store.room < .little {
-            store.room = .little
-        }
-    }
-
-    /// Sets how much may be deleted until the next check. The copies of deleted values must neither take the lower half
-    /// of `little`, nor, until they are collected, the space that is kept for compactions.
-    private func noteReserve(_ freeBytes: Int) {
-        let lowest = (options.criticalDiskBytes + options.reservedDiskBytes) / 2
-        let (written, retained) = (store.versionBytes, store.retainedBytes)
-        if store.room == .enough || retained < reclaiming.retainedBytes { reclaiming.retainedBytes = retained }
-        let unflushed = max(0, written - reclaiming.flushedVersionBytes)
-        let byFreeSpace = freeBytes - lowest - unflushed
-        let byCollection = options.reservedDiskBytes - lowest - (retained - reclaiming.retainedBytes)
-        store.reserveEnd = written + min(byFreeSpace, byCollection)
-        // The engine may have flushed some of them by itself.
-        if store.room == .little, byFreeSpace <= 0, unflushed > 0 { mustFlush = true }
-    }
-
-    /// Stops accepting writes and transfers leaderships away. The next maintenance checks the free space again.
-    ///
-    /// Also requests a memtable flush, after which the corresponding part of the log can be freed.
-    func shedWrites(_ room: DiskSpace) {
-        if store.room == .enough { mustFlush = true }
-        store.room = room
-        handOver(where: quorumHasMoreSpace)
-    }
+    // MARK: Handing over
 
     /// The interval at which a draining node checks for leaderships, in ticks.
     private static var drainTicks: Int { 20 }

@@ -79,7 +79,7 @@ extension Transactions {
         guard loop.store.isAnyDiskShort else { return false }
         if loop.store.lacksSpace(for: .upkeep, in: StoreLoop.metaPartition) { return true }
         return (loop.routing.shares(of: draft, attempt) ?? []).contains { share in
-            loop.store.lacksSpace(for: DraftParts(share.draft).fitsReserve ? .reserve : .data, in: share.partition)
+            loop.store.lacksSpace(for: DraftParts(share.draft).spaceNeed, in: share.partition)
         }
     }
 
@@ -105,7 +105,12 @@ extension Transactions {
 
     /// Returns nil while the leader of a remote partition is awaited: a command minted at zero would expire.
     private func mintingIndex(of partition: PartitionID) -> LogIndex? {
-        loop.appliedIndex(of: partition) ?? (loop.topology == nil ? .zero : nil)
+        guard let applied = loop.appliedIndex(of: partition) else { return loop.topology == nil ? .zero : nil }
+        // The local replica may be far behind, such as on a full disk.
+        guard let reported = loop.knownLeaders.entries[partition]?.leadership, reported.applied > applied,
+            let term = loop.store.term(of: partition), reported.term == term
+        else { return applied }
+        return reported.applied
     }
 
     /// Returns the partition of the primary key.

@@ -70,7 +70,7 @@ extension Transactions {
             for number in numbers { decided(result, number, leadership) }
         }
         do {
-            try loop.submit(encoded: try batch.encoded(), needsSpace: false, to: leadership.partition, for: requester)
+            try loop.submit(encoded: try batch.encoded(), need: .upkeep, to: leadership.partition, for: requester)
         } catch {
             proposeSingly()
         }

@@ -183,8 +183,8 @@ extension Transactions {
             send.hint = hint.flatMap { $0 == send.sentTo ? nil : $0 }
         case .overloaded?:
             send.timeoutResult = .overloaded
-        case .diskFull? where send.endsTransaction:
-            // Keep retrying: readers wait for this request, and a node with free space may soon lead.
+        case .diskFull? where send.endsTransaction || loop.hasQuorumWithSpace(send.partition):
+            // Keep retrying: a node with free space may soon lead, and readers wait for the end of a transaction.
             send.timeoutResult = .diskFull
         case .outcome(.wrongPartition(let epoch))?:
             // This node's routing table may be stale.

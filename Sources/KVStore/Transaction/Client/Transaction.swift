@@ -201,7 +201,7 @@ public final class Transaction {
     }
 
     /// Lets the transaction commit on disks that are too full for ordinary writes, as one that only deletes can. It is
-    /// for the few small writes that operators need in order to free space. Has no effect below feature level 3.
+    /// for small writes that keep a promise or help to free space. Has no effect below feature level 3.
     package func allowDiskReserve() { mayUseReserve = backend.level >= Self.levelOfDiskReserve }
 
     // MARK: Draft

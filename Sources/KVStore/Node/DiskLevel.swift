@@ -1,0 +1,75 @@
+/// The levels of a node's free disk space. Admission, `galactl doctor` and the metrics all use this table.
+///
+///     level        begins below      no longer admits
+///     ample
+///     low          2 GiB
+///     tight        640 MiB + C       applications' new data
+///     reserve      256 MiB + C       all new data; the node hands over its leaderships
+///     collecting                     deletes, until the values of earlier ones have been collected
+///     spent        160 MiB           promises; the node gets entries only where its partitions need it
+///     full         64 MiB            upkeep; the node takes no entries with data
+///
+/// *C* is kept free for compactions. A write is refused only if no quorum of its partition admits it.
+package enum DiskLevel: Int, CaseIterable, Comparable, Sendable {
+    /// The raw values are those of the metric `gala_disk_level`.
+    case ample, low, tight, reserve, collecting, spent, full
+
+    /// A fuller disk compares greater.
+    package static func < (a: DiskLevel, b: DiskLevel) -> Bool { a.rawValue < b.rawValue }
+
+    func admits(_ need: SpaceNeed) -> Bool {
+        switch need {
+        case .applicationData: self < .tight
+        case .data: self < .reserve
+        case .deletion: self < .collecting
+        case .promise: self < .spent
+        case .upkeep: self < .full
+        }
+    }
+
+    /// What a partition refuses if most of its nodes are at this level, for operators.
+    package var refusedWrites: String? {
+        switch self {
+        case .ample, .low: nil
+        case .tight: "applications' new data"
+        case .reserve: "all new data"
+        case .collecting: "new data and deletes"
+        case .spent: "all writes"
+        case .full: "all writes and most reads"
+        }
+    }
+}
+
+extension DiskLevel {
+    /// - Parameter compactionBytes: *C*.
+    init(freeBytes: Int, compactionBytes: Int, _ options: StoreLoopOptions) {
+        let usableBytes = max(0, freeBytes - compactionBytes)
+        if freeBytes < options.criticalDiskBytes {
+            self = .full
+        } else if freeBytes < options.spentDiskBytes {
+            self = .spent
+        } else if usableBytes < options.reservedDiskBytes {
+            self = .reserve
+        } else if usableBytes < options.tightDiskBytes {
+            self = .tight
+        } else {
+            self = freeBytes < options.lowDiskBytes ? .low : .ample
+        }
+    }
+
+    /// The level that another node has reported. Its flags suffice for the levels that depend on its data.
+    init(_ state: NodeState, _ options: StoreLoopOptions) {
+        let freeBytes = state.usage?.freeBytes
+        if state.isFull {
+            self = .full
+        } else if state.isReserveSpent {
+            self = freeBytes ?? 0 < options.spentDiskBytes ? .spent : .collecting
+        } else if state.shedsWrites {
+            self = .reserve
+        } else if state.isDiskTight {
+            self = .tight
+        } else {
+            self = freeBytes ?? .max < options.lowDiskBytes ? .low : .ample
+        }
+    }
+}

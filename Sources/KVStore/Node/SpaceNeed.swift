@@ -1,0 +1,42 @@
+/// The kinds of writes, in the order in which a filling disk refuses them; see ``DiskLevel``.
+enum SpaceNeed {
+    /// New data in a namespace. Only the key-value service tells it from other data.
+    case applicationData
+    case data
+    /// Frees space in the end, but first copies the deleted values to the history.
+    case deletion
+    /// A small write that keeps a lease, takes access away, or lets an operator act.
+    case promise
+    /// Timestamps, the ends of transactions and garbage collection. Readers wait for them.
+    case upkeep
+}
+
+extension DraftParts {
+    /// Whether the draft may use the reserve: it says so, or it adds no data.
+    var fitsReserve: Bool { mayUseReserve || changes.allSatisfy(\.isDeletion) }
+
+    var spaceNeed: SpaceNeed {
+        guard fitsReserve else { return .data }
+        return changes.contains(where: \.isDeletion) ? .deletion : .promise
+    }
+}
+
+extension Footprint.Use {
+    fileprivate var isDeletion: Bool {
+        if case .delete? = change { true } else { false }
+    }
+}
+
+extension Command {
+    var spaceNeed: SpaceNeed {
+        switch content {
+        case .operations: .data
+        case .transaction(let step):
+            switch step {
+            case .commitOnce(let commit): commit.draft.parts.spaceNeed
+            case .prepare(let prepare): DraftParts(prepare.draft).spaceNeed
+            case .commit, .resolve, .decide, .settle, .collect, .reserveTimestamps, .describe: .upkeep
+            }
+        }
+    }
+}

@@ -1,0 +1,31 @@
+internal import Raft
+
+/// A leader sends no entries or snapshots to a follower that has spent its reserve, as long as a quorum with space works
+/// without it. To Raft, those messages are lost: the follower still gets heartbeats, and catches up afterwards.
+///
+/// The leader decides, because only it knows whether it needs the follower.
+extension Store {
+    /// Pauses the followers of a partition that it can spare, and resumes the others. Call it again within `ticks`.
+    func pauseSpentFollowers(of partition: PartitionID, ticks: Int) {
+        guard let replica = replicas[partition] else { return }
+        replica.pausedFollowers = replica.core.role == .leader ? spareFollowers(replica.core.status) : []
+        for follower in replica.pausedFollowers {
+            outgoing.pause(partition, to: follower, until: now + ticks + 1, now: now)
+        }
+    }
+
+    private func spareFollowers(_ status: RaftStatus) -> [NodeID] {
+        let working = status.followers.filter { $0.isActive && $0.mode == .replicating }.map(\.id)
+        let hasQuorum = status.configuration.isQuorum { voter in
+            (voter.node == node || working.contains(voter)) && diskLevel(of: voter.node).admits(.data)
+        }
+        return hasQuorum ? status.followers.map(\.id).filter { diskLevel(of: $0.node) >= .spent } : []
+    }
+}
+
+extension Replica {
+    func withholds(_ envelope: Envelope) -> Bool {
+        guard pausedFollowers.contains(envelope.to), case .append = envelope.message else { return false }
+        return true
+    }
+}

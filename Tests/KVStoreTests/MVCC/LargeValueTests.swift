@@ -1,0 +1,70 @@
+import Raft
+import TestAssertions
+import Testing
+
+@testable import KVStore
+@testable import KVStoreHarness
+
+/// Small entries that move 16 MiB of values to the history.
+@Suite struct LargeValueTests {
+    private static let keys = (10..<26).map { "k\($0)" }
+    private static let deletes = TransactionDraft(changes: keys.map { .delete($0) })
+    private static let singleDeletes = keys.map { once(at: 20, draft(.delete($0))) }
+
+    private static func value(of key: String) -> [UInt8] { [UInt8](repeating: 7, count: (1 << 20) - 8) + bytes(key) }
+
+    private func filled() throws -> (StateMachine, FailingEngine) {
+        let engine = FailingEngine(try MemoryEngine(MemoryDisk(), directory: "engine"))
+        let machine = try open(engine)
+        for key in Self.keys {
+            try machine.step(once(at: 10, draft(.init(key: bytes(key), .put(Self.value(of: key))))))
+        }
+        return (machine, engine)
+    }
+
+    private func entries(_ steps: [TransactionCommand]) throws -> [Entry] {
+        try steps.enumerated().map { try Entry(UInt64(Self.keys.count + 1 + $0.offset), $0.element) }
+    }
+
+    private func expectValues(at timestamp: Timestamp, _ machine: StateMachine) throws {
+        for key in Self.keys {
+            guard case .bytes(let value)? = try machine.reader.entry(of: bytes(key), at: timestamp)?.content else {
+                Issue.record("\(key) has no value")
+                continue
+            }
+            expect(KeyOrder.compare(value, Self.value(of: key)) == 0)
+        }
+    }
+
+    @Test(arguments: [
+        [once(at: 20, deletes)], [once(at: 20, TransactionDraft(changes: keys.map { .put($0, "1") }))],
+        [prepare(1, primary: "k10", deletes), commit(1, primary: "k10", at: 20)], singleDeletes,
+    ])
+    func batchesStaySmallAndTheHistoryIsWhole(steps: [TransactionCommand]) throws {
+        let (machine, engine) = try filled()
+        var largest = 0
+        engine.onWrite = { largest = max(largest, $0.sizeBytes) }
+        expect(try machine.apply(entries(steps)).last?.transactionOutcome == committed(20))
+        #expect(largest < 2 * EntryApplier.maxBatchBytes)
+        try expectValues(at: 19, machine)
+    }
+
+    @Test func anInterruptedEntryHasNoEffectAndCanBeRepeated() throws {
+        let (machine, engine) = try filled()
+        let entries = try entries([once(at: 20, Self.deletes)])
+        engine.onWrite = { [unowned engine] _ in engine.failure = .noSpace("full") }
+        #expect(throws: StateMachineError.self) { try machine.apply(entries) }
+        (engine.onWrite, engine.failure) = (nil, nil)
+        let restarted = try open(engine)
+        try expectValues(at: 30, restarted)
+        let (other, _) = try filled()
+        for each in [restarted, other] { _ = try each.apply(entries) }
+        expect(try restarted.checksum() == other.checksum())
+    }
+
+    @Test func applyingStopsAtTheBudgetOfReplacedBytes() throws {
+        let (machine, _) = try filled()
+        expect(try machine.apply(entries(Self.singleDeletes), maxReplacedBytes: 2 << 20).count == 3)
+        #expect(machine.state.position.index == LogIndex(19))
+    }
+}
