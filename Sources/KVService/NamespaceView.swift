@@ -20,6 +20,10 @@ package final class NamespaceView: Sendable {
 
     package var keys: KeyStore { KeyStore(self) }
 
+    package var maxValueBytes: Int {
+        namespace.hasKeyMetadata ? KeyRecord.maxValueBytes(at: database.level) : KeyValueLimits.valueBytes
+    }
+
     /// This node's share of the namespace's load.
     package var load: NamespaceLoad { runtime.load }
 

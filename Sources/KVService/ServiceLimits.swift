@@ -4,12 +4,18 @@ package enum ServiceLimits {
     package static let namespaceNameBytes = 1...63
     package static let quotaBytes: ClosedRange<Int64> = 1_024...(1 << 50)
     package static let defaultQuotaBytes: Int64 = 1 << 30
+    /// As in etcd.
+    package static let defaultQuotaBytesWithMetadata: Int64 = 2 << 30
+    /// In a namespace with key metadata. It is the size of etcd's largest request.
+    package static let largeValueBytes = 3 << 19
     /// Of an API key.
     package static let prefixBytes = 256
 
     /// The allowed values of a namespace's maximum TTL for leases.
     package static let leaseSeconds: ClosedRange<Int64> = 1...86_400
     package static let defaultMaxLeaseSeconds: Int64 = 3_600
+    /// Kubernetes keeps its events for an hour, on leases that it reuses for a minute.
+    package static let defaultMaxLeaseSecondsWithMetadata: Int64 = 3_660
     /// Of a key without a lease.
     package static let keySeconds: ClosedRange<Int64> = 1...(366 * 86_400)
     /// Per namespace.

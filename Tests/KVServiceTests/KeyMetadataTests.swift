@@ -55,15 +55,24 @@ import Testing
         expect(try await record("a", shop).writes == 3)
     }
 
-    @Test func countersAndValuesWithoutRoomForTheEnvelopeAreRefused() async throws {
-        let (_, shop) = try await make()
+    @Test(arguments: [(5, (1 << 20) - 25), (6, 3 << 19)] as [(FeatureLevel, Int)])
+    func countersAndValuesBeyondTheLevelsLimitAreRefused(level: FeatureLevel, limit: Int) async throws {
+        let (world, shop) = try await make()
+        world.model.level = level
         try await shop.put("a")
         expect(try await code { try await shop.add(1, to: "b") } == .wrongType)
         expect(try await code { try await shop.import([(b("a"), .counter(1))]) } == .wrongType)
-        let largest = [UInt8](repeating: 0, count: KeyRecord.maxValueBytes)
+        let largest = [UInt8](repeating: 0, count: limit)
         expect(try await code { try await shop.keys.put(largest + [0], at: b("a")) } == .invalid)
         expect(try await shop.contents == "a=1")
         try await shop.keys.put(largest, at: b("a"))
+    }
+
+    @Test func theDefaultsAllowTheLeasesOfKubernetesEvents() async throws {
+        let world = World(ModelBackend())
+        expect(try await world.service.create("shop", hasKeyMetadata: true).quotaBytes == 2 << 30)
+        expect(try await world.shop.grantLease(ttlSeconds: 3_660).ttlSeconds == 3_660)
+        expect(try await world.service.create("plain").maxLeaseSeconds == 3_600)
     }
 
     @Test(arguments: World.Break.allCases) func theOptionOutlastsTheHistory(_ kind: World.Break) async throws {

@@ -3,10 +3,11 @@ internal import KVStore
 /// Creating, changing and deleting namespaces. Other nodes see a change within ``NamespaceService/maxStaleness``, and a
 /// new namespace at once.
 extension NamespaceService {
+    /// A limit that is nil gets its default, which depends on `hasKeyMetadata`.
     package func create(
         _ name: String,
-        quotaBytes: Int64 = ServiceLimits.defaultQuotaBytes,
-        maxLeaseSeconds: Int64 = ServiceLimits.defaultMaxLeaseSeconds,
+        quotaBytes: Int64? = nil,
+        maxLeaseSeconds: Int64? = nil,
         hasKeyMetadata: Bool = false
     ) async throws -> Namespace {
         guard database.level >= .namespaces else { throw ServiceError.upgradeNotFinished }
@@ -23,6 +24,10 @@ extension NamespaceService {
         guard !catalog.namespaces.contains(where: { $0.name == name }) else { throw exists }
         // No node may still direct the name to the deleted namespace when the new one exists.
         if catalog.deleted.contains(where: { $0.name == name }) { try await sleep(Self.maxStaleness * 9 / 8) }
+        let (defaultQuota, defaultLease) =
+            hasKeyMetadata
+            ? (ServiceLimits.defaultQuotaBytesWithMetadata, ServiceLimits.defaultMaxLeaseSecondsWithMetadata)
+            : (ServiceLimits.defaultQuotaBytes, ServiceLimits.defaultMaxLeaseSeconds)
         let created = try await database.transact { [epoch = catalog.epoch] transaction in
             let others = try await transaction.entries(in: Catalog.range(.namespaces))
             guard !others.contains(where: { $0.key == Catalog.key(of: name) }) else { throw exists }
@@ -32,8 +37,8 @@ extension NamespaceService {
             let namespace = Namespace(
                 id: NamespaceID(try await transaction.startTimestamp().rawValue),
                 name: name,
-                quotaBytes: quotaBytes,
-                maxLeaseSeconds: maxLeaseSeconds,
+                quotaBytes: quotaBytes ?? defaultQuota,
+                maxLeaseSeconds: maxLeaseSeconds ?? defaultLease,
                 hasKeyMetadata: hasKeyMetadata,
                 resumedEpoch: epoch,
                 epoch: epoch

@@ -12,6 +12,8 @@ package struct KeyStore: Sendable {
 
     init(_ view: NamespaceView) { (database, scope, self.view) = (view.database, view.scope, view) }
 
+    package var maxValueBytes: Int { view?.maxValueBytes ?? KeyValueLimits.valueBytes }
+
     /// Reads a key linearizably, or at a past timestamp.
     package func get(_ key: [UInt8], at timestamp: Timestamp? = nil) async throws -> StoredEntry? {
         let stored = try scope.stored(key)

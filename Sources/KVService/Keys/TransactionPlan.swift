@@ -23,6 +23,9 @@ struct TransactionPlan {
         rangeChecks = try request.rangeChecks.map { try scope.stored($0.keys) }
         rangeDeletions = try request.rangeDeletions.map { try scope.stored($0) }
         writes = try request.writes.map { try scope.stored($0.key) }
+        guard request.writes.allSatisfy({ $0.bytes - $0.key.count <= store.maxValueBytes }) else {
+            throw ServiceError.invalid("value", "must be at most \(store.maxValueBytes) bytes")
+        }
         for check in request.lockChecks { try scope.check(lockName: check.name) }
         for case .seconds(let seconds) in request.writes.map(\.lifetime) {
             try seconds.check("ttlSeconds", in: ServiceLimits.keySeconds)

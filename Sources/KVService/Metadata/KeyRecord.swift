@@ -19,7 +19,6 @@ package struct KeyRecord: Hashable, Sendable {
     package let lease: LeaseID?
 
     package static let envelopeBytes = 25
-    package static let maxValueBytes = KeyValueLimits.valueBytes - envelopeBytes
     private static let format: UInt8 = 1
 
     /// - Parameter entry: With its envelope.
@@ -37,13 +36,20 @@ package struct KeyRecord: Hashable, Sendable {
         self.lease = lease == 0 ? nil : LeaseID(rawValue: lease)
     }
 
+    static func maxValueBytes(at level: FeatureLevel) -> Int {
+        level >= 6 ? ServiceLimits.largeValueBytes : KeyValueLimits.valueBytes - envelopeBytes
+    }
+
     /// Returns the stored form of a value that replaces `previous`.
-    static func envelope(_ value: [UInt8], after previous: KeyRecord?, lease: LeaseID?) throws -> [UInt8] {
-        guard value.count <= maxValueBytes else {
-            throw ServiceError.invalid(
-                "value",
-                "must be at most \(maxValueBytes) bytes in a namespace with keyMetadata"
-            )
+    static func envelope(
+        _ value: [UInt8],
+        after previous: KeyRecord?,
+        lease: LeaseID?,
+        level: FeatureLevel
+    ) throws -> [UInt8] {
+        let limit = maxValueBytes(at: level)
+        guard value.count <= limit else {
+            throw ServiceError.invalid("value", "must be at most \(limit) bytes in a namespace with keyMetadata")
         }
         guard previous?.modified != .max else { throw ServiceError.invalid("key", "must be written only once") }
         var row = [format]
@@ -75,8 +81,9 @@ extension KeyScope {
         switch change {
         case .put(let value):
             let previous = try await transaction.get(row).map { try KeyRecord(key: [], $0) }
-            return .put(try KeyRecord.envelope(value, after: previous, lease: lease))
-        case .insert(let value): return .insert(try KeyRecord.envelope(value, after: nil, lease: lease))
+            return .put(try KeyRecord.envelope(value, after: previous, lease: lease, level: transaction.level))
+        case .insert(let value):
+            return .insert(try KeyRecord.envelope(value, after: nil, lease: lease, level: transaction.level))
         case .delete: return .delete
         case .add: throw noCounters(at: row)
         }

@@ -75,7 +75,7 @@ package final class RecordTransaction {
     package func put(_ value: [UInt8], at key: [UInt8], lease id: LeaseID?) async throws -> KeyRecord? {
         try view.checkSpace()
         let (row, previous) = (try view.scope.stored(key), try await get(key))
-        transaction.put(try KeyRecord.envelope(value, after: previous, lease: id), at: row)
+        transaction.put(try KeyRecord.envelope(value, after: previous, lease: id, level: transaction.level), at: row)
         if let id { try await view.attach(key: row, to: require(id), in: transaction) }
         added.rows += id == nil ? 1 : 4
         added.bytes += key.count + value.count + KeyRecord.envelopeBytes
@@ -130,7 +130,7 @@ extension NamespaceView {
         try checkSpace()
         return try await keys.admitted(bytes: value.count) {
             let previous = try await database.latest(of: row).map { try KeyRecord(key: key, $0) }
-            let envelope = try KeyRecord.envelope(value, after: previous, lease: nil)
+            let envelope = try KeyRecord.envelope(value, after: previous, lease: nil, level: database.level)
             do {
                 let committed = try await database.transact { transaction in
                     transaction.check(row, previous.map { .hasVersion($0.modified) } ?? .isAbsent)

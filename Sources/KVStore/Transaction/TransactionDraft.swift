@@ -108,8 +108,16 @@ public enum TransactionLimits {
     public static let keyBytes = (4 << 10) + 64
     /// The maximum value size, in bytes.
     public static let valueBytes = 1 << 20
+    /// The maximum value size in a namespace: etcd's 1.5 MiB, and the key's metadata. Programs below feature level 6
+    /// cannot decode more than ``valueBytes``, so the writer must check the level.
+    package static let largeValueBytes = (3 << 19) + 64
     /// The maximum timeout of a transaction.
     public static let longestPatience = Duration.seconds(60)
+
+    /// - Parameter space: The first byte of the key.
+    package static func maxValueBytes(inSpace space: UInt8?) -> Int {
+        space == KeySpace.namespaces ? largeValueBytes : valueBytes
+    }
 }
 
 extension TransactionDraft {
@@ -127,7 +135,8 @@ extension TransactionDraft {
         for index in changes.indices {
             try limits.add("changes", keyBytes: changes[index].key.count)
             switch changes[index].kind {
-            case .put(let value), .insert(let value): try limits.add(valueBytes: value.count)
+            case .put(let value), .insert(let value):
+                try limits.add(valueBytes: value.count, inSpace: changes[index].key.first)
             case .add(let addition): try limits.check(addition)
             case .delete: break
             }
@@ -183,9 +192,10 @@ struct DraftLimits {
         try add("ranges", keyBytes: range.upper.count)
     }
 
-    mutating func add(valueBytes: Int) throws(FieldError) {
-        guard valueBytes <= TransactionLimits.valueBytes else {
-            throw FieldError("changes", "must have values of at most \(TransactionLimits.valueBytes) bytes")
+    mutating func add(valueBytes: Int, inSpace space: UInt8?) throws(FieldError) {
+        let limit = TransactionLimits.maxValueBytes(inSpace: space)
+        guard valueBytes <= limit else {
+            throw FieldError("changes", "must have values of at most \(limit) bytes")
         }
         bytes += valueBytes
     }

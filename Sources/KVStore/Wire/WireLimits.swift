@@ -6,7 +6,7 @@ public enum WireLimits {
     /// The maximum size of a request between nodes: the largest transaction plus overhead.
     public static let requestBytes = CommandLimits.commandBytes + (512 << 10)
     /// The maximum size of a response: the largest page plus overhead.
-    public static let responseBytes = ScanLimit.mostBytes + (512 << 10)
+    public static let responseBytes = ScanLimit.mostBytes + (896 << 10)
     /// The size of keys and values at which a leader stops adding entries to a read response. With the entry that
     /// crosses it and per-entry overhead, the response still fits in ``responseBytes``.
     public static let readBytes = 3 << 20

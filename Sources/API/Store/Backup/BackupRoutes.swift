@@ -18,7 +18,7 @@ package struct BackupRoutes: CoreRouteGroup {
 
     private static let refused = ProblemKind("restore-refused", 409, "The request conflicts with the current state.")
     private static let mediaType = "application/octet-stream"
-    private static let rowsBytesLimit = 2 << 20
+    private static let rowsBytesLimit = 3 << 20
     private static let count = IntegerRule(range: Int64(0)...Int64(1) << 53, unit: "")
     private static let level = IntegerRule(range: Int64(1)...Int64(UInt32.max), unit: "")
     private static let from = QueryParameter("from", FormRule<HexadecimalKey>(), "The key at which the page begins.")

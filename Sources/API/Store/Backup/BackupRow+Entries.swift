@@ -27,7 +27,8 @@ extension EntryPage.Entry {
         }
         let content: StoredEntry.Content
         switch row.content {
-        case .bytes(let value) where value.count <= TransactionLimits.valueBytes: content = .bytes(Array(value))
+        case .bytes(let value) where value.count <= TransactionLimits.maxValueBytes(inSpace: key.first):
+            content = .bytes(Array(value))
         case .counter(let sum): content = .counter(sum)
         case .bytes, .deleted: throw MalformedRows("a value is missing or too long")
         }

@@ -19,6 +19,7 @@ struct TransactionBody {
     let id: String?
     private(set) var request = TransactionRequest()
     private let hasLeases: Bool
+    private let maxValueBytes: Int
     private var operations = 0
     private var changed: Set<[UInt8]> = []
 
@@ -28,12 +29,13 @@ struct TransactionBody {
     private static let milliseconds: ClosedRange<Int64> = 1...60_000
 
     /// - Parameter hasLeases: Whether the members for leases, locks and TTLs are known.
-    init(_ http: Request, _ body: ByteBuffer, hasLeases: Bool) throws(Problem) {
+    init(_ http: Request, _ body: ByteBuffer, hasLeases: Bool, maxValueBytes: Int) throws(Problem) {
         try BodyMembers.checkMediaType(http)
         let parsed = try JSONParser.parse(body)
         var members = try BodyMembers(parsed, at: [])
         id = try Self.id(&members)
         self.hasLeases = hasLeases
+        self.maxValueBytes = maxValueBytes
         try readKeys(&members)
         try read("ranges", &members) { body, element throws(Problem) in
             let limit = try element.integer("limit", in: 1...Int64(ServiceLimits.rangeKeys)) ?? 100
@@ -154,8 +156,8 @@ struct TransactionBody {
         guard let value = try element.base64("value") else {
             throw .invalid(pointer: element.pointer("value"), "must be a string in base64")
         }
-        guard value.count <= KeyValueLimits.valueBytes else {
-            throw .invalid(pointer: element.pointer("value"), "must be at most \(KeyValueLimits.valueBytes) bytes")
+        guard value.count <= maxValueBytes else {
+            throw .invalid(pointer: element.pointer("value"), "must be at most \(maxValueBytes) bytes")
         }
         let kind: TransactionDraft.Change.Kind = try element.flag("insert") ? .insert(value) : .put(value)
         request.writes.append(.init(key: key, kind, lifetime: hasLeases ? try Self.lifetime(&element) : .permanent))

@@ -34,6 +34,11 @@ package struct TransactionRoutes: Sendable {
     }
 }
 
+extension KeyStore {
+    /// Of a transaction or an import. It has space for the largest value in base64.
+    var maxBodyBytes: Int { 2 * max(maxValueBytes, KeyValueLimits.valueBytes) }
+}
+
 /// Serves the transactions of the operators or of a namespace.
 struct TransactionEndpoint: Sendable {
     private let store: KeyStore
@@ -51,9 +56,9 @@ struct TransactionEndpoint: Sendable {
         hasLeases: Bool,
         authorize: (TransactionRequest) throws -> Void
     ) async throws -> Response {
-        let held = try await bodies.read(http, limitBytes: TransactionLimits.bytes / 2)
+        let held = try await bodies.read(http, limitBytes: store.maxBodyBytes)
         defer { withExtendedLifetime(held.reservation) {} }
-        let body = try TransactionBody(http, held.buffer, hasLeases: hasLeases)
+        let body = try TransactionBody(http, held.buffer, hasLeases: hasLeases, maxValueBytes: store.maxValueBytes)
         let request = body.request
         try authorize(request)
         // Nothing may fail after the commit: a 503 would make the client repeat a transaction that has taken effect.

@@ -91,7 +91,7 @@ extension NamespaceRoutes {
     private func put(_ request: Request, _ context: APIContext, _ view: NamespaceView) async throws -> Response {
         let (key, lifetime) = try (key(request), lifetime(Query(of: request)))
         let condition = try Conditions.ofWrite(request.headers)
-        let body = try await bodies.read(request, limitBytes: KeyValueLimits.valueBytes)
+        let body = try await bodies.read(request, limitBytes: view.maxValueBytes)
         defer { withExtendedLifetime(body.reservation) {} }
         let version = try await write(key, if: condition, view) { check in
             try await view.keys.put(Array(body.buffer.readableBytesView), at: key, if: check, lifetime: lifetime)

@@ -91,13 +91,13 @@ extension NamespaceRoutes {
     }
 
     private func load(_ request: Request, _ context: APIContext, _ view: NamespaceView) async throws -> Response {
-        let held = try await bodies.read(request, limitBytes: Self.bodyBytesLimit)
+        let held = try await bodies.read(request, limitBytes: view.keys.maxBodyBytes)
         defer { withExtendedLifetime(held.reservation) {} }
         var members = try BodyMembers(of: request, held.buffer)
         var items: [(key: [UInt8], content: StoredEntry.Content)] = []
         for (index, value) in try members.array("items").enumerated() {
             var element = try members.element(value, of: "items", at: index)
-            items.append((try element.key(), try Self.content(&element)))
+            items.append((try element.key(), try Self.content(&element, maxBytes: view.maxValueBytes)))
             _ = try element.timestamp("version")
             try element.end()
         }
@@ -105,11 +105,11 @@ extension NamespaceRoutes {
         return Self.response(try await inBody { try await view.import(items) })
     }
 
-    private static func content(_ element: inout BodyMembers) throws(Problem) -> StoredEntry.Content {
-        guard let value = try element.base64("value"), value.count <= KeyValueLimits.valueBytes else {
+    private static func content(_ element: inout BodyMembers, maxBytes: Int) throws(Problem) -> StoredEntry.Content {
+        guard let value = try element.base64("value"), value.count <= maxBytes else {
             throw .invalid(
                 pointer: element.pointer("value"),
-                "must be at most \(KeyValueLimits.valueBytes) bytes in base64"
+                "must be at most \(maxBytes) bytes in base64"
             )
         }
         guard try element.flag("counter") else { return .bytes(value) }

@@ -128,11 +128,15 @@ package struct NamespaceRoutes: CoreRouteGroup {
 
     private static func limits(_ body: inout Body) -> Limits {
         (
-            body.optional("quotaBytes", .integer(ServiceLimits.quotaBytes), "Including history. At first 1 GiB."),
+            body.optional(
+                "quotaBytes",
+                .integer(ServiceLimits.quotaBytes),
+                "Including history. At first 1 GiB, or 2 GiB with keyMetadata."
+            ),
             body.optional(
                 "maxLeaseSeconds",
                 .integer(ServiceLimits.leaseSeconds),
-                "The longest TTL of a lease. At first an hour."
+                "The longest TTL of a lease. At first 3,600, or 3,660 with keyMetadata."
             )
         )
     }
@@ -178,8 +182,8 @@ package struct NamespaceRoutes: CoreRouteGroup {
             ) { call in
                 try await service.create(
                     call.body.name,
-                    quotaBytes: call.body.limits.quotaBytes ?? ServiceLimits.defaultQuotaBytes,
-                    maxLeaseSeconds: call.body.limits.maxLeaseSeconds ?? ServiceLimits.defaultMaxLeaseSeconds,
+                    quotaBytes: call.body.limits.quotaBytes,
+                    maxLeaseSeconds: call.body.limits.maxLeaseSeconds,
                     hasKeyMetadata: call.body.hasKeyMetadata ?? false
                 )
             },

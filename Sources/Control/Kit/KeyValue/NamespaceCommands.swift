@@ -38,9 +38,19 @@ struct NamespaceCommands: AsyncParsableCommand {
     )
 
     struct Limits: ParsableArguments {
-        @Option(help: ArgumentHelp("The quota, which includes history. At first 1 GiB.", valueName: "bytes"))
+        @Option(
+            help: ArgumentHelp(
+                "The quota, which includes history. At first 1 GiB, or 2 GiB with key metadata.",
+                valueName: "bytes"
+            )
+        )
         var quotaBytes: Int64?
-        @Option(help: ArgumentHelp("The maximum TTL of a lease. At first an hour.", valueName: "seconds"))
+        @Option(
+            help: ArgumentHelp(
+                "The maximum TTL of a lease. At first 3600, or 3660 with key metadata.",
+                valueName: "seconds"
+            )
+        )
         var maxLeaseSeconds: Int64?
 
         var members: JSONObject { ["quotaBytes": quotaBytes, "maxLeaseSeconds": maxLeaseSeconds] }

@@ -78,7 +78,7 @@ struct DraftParts {
             if case .add(let addition) = changes[index].change { try limits.check(addition) }
         }
         // The encoded size bounds the size of the keys and values, so a small draft needs no sum.
-        if readBytes > TransactionLimits.bytes { try checkBytes(limits) }
+        if readBytes > TransactionLimits.valueBytes { try checkBytes(limits) }
         try origin?.validate(
             changes: changes.count,
             operations: reads.count + ranges.count + checks.count + changes.count,
@@ -97,7 +97,8 @@ struct DraftParts {
         for index in changes.indices {
             try limits.add("changes", keyBytes: changes[index].key.count)
             switch changes[index].change {
-            case .put(let value), .insert(let value): try limits.add(valueBytes: value.count)
+            case .put(let value), .insert(let value):
+                try limits.add(valueBytes: value.count, inSpace: changes[index].key.first)
             case .add, .delete, nil: break
             }
         }

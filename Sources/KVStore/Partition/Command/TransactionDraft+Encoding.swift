@@ -153,7 +153,7 @@ extension FieldReader {
     }
 
     private mutating func change(_ tag: UInt8) throws(FieldError) -> KeyChange {
-        let limit = TransactionLimits.valueBytes
+        let limit = TransactionLimits.largeValueBytes
         switch tag {
         case ChangeTag.put: return .put(try string("value", upTo: limit))
         case ChangeTag.insert: return .insert(try string("value", upTo: limit))

@@ -110,7 +110,7 @@ struct SnapshotContent {
     /// The maximum key size in any space, without the partition prefix. A range intent holds two escaped keys.
     static let keyBytes = 4 * TransactionLimits.keyBytes + 64
     /// The maximum value size: an intent's value plus its holder.
-    static let valueBytes = CommandLimits.valueBytes + (64 << 10)
+    static let valueBytes = TransactionLimits.largeValueBytes + (64 << 10)
 
     /// Returns the next entry, or nil at the end.
     private static func nextEntry(

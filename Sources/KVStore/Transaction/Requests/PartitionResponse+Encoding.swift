@@ -183,7 +183,10 @@ extension StoredEntry {
         if try reader.flag("content") {
             self.init(.counter(try reader.fixed("counter", as: Int64.self)), version: version)
         } else {
-            self.init(.bytes(Array(try reader.string("value", upTo: TransactionLimits.valueBytes))), version: version)
+            self.init(
+                .bytes(Array(try reader.string("value", upTo: TransactionLimits.largeValueBytes))),
+                version: version
+            )
         }
         omitted = UInt32(omittedBytes)
     }
