@@ -16,8 +16,12 @@ package final class NamespaceService: Sendable {
         package var retention = Duration.seconds(3_600)
         /// How long a transaction's id can be retried.
         package var outcomeRetention = Duration.seconds(48 * 3_600)
-        /// Open watches and waits for locks of all namespaces. Each holds a connection that the site cannot use.
+        /// Open watches and waits for locks of one namespace. All together have a third more; see ``SharedPool``.
         package var maxWaiters = 5_000
+        /// Likewise for connections.
+        package var maxConnections = 6_000
+        /// Likewise for the memory of bodies, responses and events.
+        package var maxHeldBytes = ServiceLimits.heldBytes
         /// Returns the number of requests that this node has served for the site.
         package var siteRequests: @Sendable () -> UInt64 = { 0 }
         /// Reports a failure of background work, which is retried.
@@ -30,7 +34,7 @@ package final class NamespaceService: Sendable {
         var catalog = Catalog()
         var trustedUntil = MonotonicTime.zero
         var byName: [String: NamespaceView] = [:]
-        var runtimes: [NamespaceID: NamespaceRuntime] = [:]
+        var byID: [NamespaceID: NamespaceView] = [:]
     }
 
     /// The longest time for which a node serves a namespace from an outdated record.
@@ -47,7 +51,7 @@ package final class NamespaceService: Sendable {
         self.database = database
         self.options = options
         self.sleep = sleep
-        shared = SharedRuntime(database, maxWaiters: options.maxWaiters, sleep: sleep)
+        shared = SharedRuntime(database, NodePools(options), sleep: sleep)
     }
 
     /// Returns a namespace, for a caller that may use all of its keys; see ``NamespaceView/limited(to:)``.
@@ -81,6 +85,9 @@ package final class NamespaceService: Sendable {
     /// The catalog as last read, however long ago.
     var lastCatalog: Catalog { cache.withLock { $0.catalog } }
 
+    /// Returns a namespace as last read, however long ago.
+    package func lastView(of id: NamespaceID) -> NamespaceView? { cache.withLock { $0.byID[id] } }
+
     /// The namespaces as last read, by name.
     package var lastViews: [NamespaceView] {
         cache.withLock { cache in cache.catalog.namespaces.compactMap { cache.byName[$0.name] } }
@@ -108,13 +115,13 @@ package final class NamespaceService: Sendable {
             guard catalog.timestamp > cache.catalog.timestamp else { return }
             var next = Cache(catalog: catalog, trustedUntil: trustedUntil)
             for namespace in catalog.namespaces {
-                var runtime = cache.runtimes[namespace.id]
+                var runtime = cache.byID[namespace.id]?.runtime
                 if catalog.epoch != cache.catalog.epoch { runtime = nil }
                 let view = NamespaceView(namespace, runtime ?? NamespaceRuntime(namespace.id, shared))
-                (next.runtimes[namespace.id], next.byName[namespace.name]) = (view.runtime, view)
+                (next.byID[namespace.id], next.byName[namespace.name]) = (view, view)
             }
-            for old in cache.catalog.namespaces where next.runtimes[old.id] !== cache.runtimes[old.id] {
-                cache.runtimes[old.id]?.retire(isDeleted: next.runtimes[old.id] == nil)
+            for old in cache.catalog.namespaces where next.byID[old.id]?.runtime !== cache.byID[old.id]?.runtime {
+                cache.byID[old.id]?.runtime.retire(isDeleted: next.byID[old.id] == nil)
             }
             cache = next
         }

@@ -27,6 +27,8 @@ package final class NamespaceView: Sendable {
     /// This node's share of the namespace's load.
     package var load: NamespaceLoad { runtime.load }
 
+    package var shares: NamespaceShares { runtime.shares }
+
     var database: Database { runtime.shared.database }
     var layout: NamespaceKeys { runtime.layout }
 
@@ -70,7 +72,7 @@ package final class NamespaceView: Sendable {
         reply: @escaping @Sendable (Result<VersionedValue?, KeyValueError>) -> Void
     ) -> Permit? {
         guard !scope.hasEnvelopes, let direct = runtime.shared.direct, let stored = try? scope.stored(key),
-            let permit = runtime.admitNow(bytes: 0)
+            let share = shares.reserveReadNow(), let permit = runtime.admitNow(bytes: 0, holding: share)
         else { return nil }
         direct.value(ofStored: stored, trace: trace, reply: reply)
         return permit

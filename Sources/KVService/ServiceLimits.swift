@@ -30,8 +30,10 @@ package enum ServiceLimits {
 
     /// The longest wait of a request for a watch or a lock.
     package static let waitSeconds: Int64 = 60
-    /// Open watches and waits for locks, per namespace and node.
-    package static let waiters = 10_000
+    /// The memory for bodies, responses and events, per namespace and node.
+    package static let heldBytes = 192 << 20
+    /// The largest possible results of the reads in progress, per namespace and node.
+    static let bytesBeingRead = 288 << 20
     /// Per namespace and node. A request counts as at least ``requestBytes``.
     package static let bytesInFlight = 16 << 20
     package static let requestBytes = 16 << 10

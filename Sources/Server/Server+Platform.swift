@@ -93,6 +93,8 @@ extension Server {
         options.cluster = configuration.clusterID
         options.retention = .seconds(configuration.retentionSeconds)
         options.maxWaiters = max(1, connections / 2)
+        // All namespaces together leave a fifth to the site.
+        options.maxConnections = max(1, connections * 3 / 5)
         let others = [
             "/v1/namespaces", "/v3", "/v1/kv", "/v1/cluster", "/v1/backup", "/livez", "/readyz", "/metrics", "unknown",
         ]

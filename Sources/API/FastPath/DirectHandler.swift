@@ -1,6 +1,7 @@
 package import APIKit
 package import APIPlatform
 package import APIStore
+internal import KVService
 internal import NIOCore
 
 /// Validates fast-path requests and submits them to the store without creating a task. Used by ``DirectRequests``:
@@ -92,6 +93,7 @@ struct DirectClient {
     private var token: VerifiedToken?
     private var idGenerator = RequestIDGenerator()
     var origin = DirectOrigin()
+    var channel: (any Channel)?
 
     /// The `Authorization` value that the next request is likely to repeat, including the trailing CRLF.
     var authorization: [UInt8] { token?.field ?? [] }
@@ -102,6 +104,12 @@ struct DirectClient {
             token = request.withBytes(request.head.authorization) { authentication.verified($0) }
         }
         return token.flatMap { authentication.known($0) }
+    }
+
+    /// Returns whether the connection is within the namespace's share.
+    func isAdmitted(to view: NamespaceView) -> Bool {
+        guard let channel else { return false }
+        return (try? view.admit(channel)) != nil
     }
 
     /// Generates a request ID.

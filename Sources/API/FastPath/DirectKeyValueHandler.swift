@@ -56,9 +56,12 @@ package final class DirectKeyValueHandler: Sendable {
         guard
             target.namespace == nil ? caller.session == nil && caller.key == nil && caller.role == .admin : view != nil
         else { return nil }
+        if let view, !client.isAdmitted(to: view) { return nil }
         let start = WallClock.monotonicNanoseconds()
-        let reservation = isRead ? nil : budget.reserve(request.head.bodyBytes ?? 0)
-        guard isRead || reservation != nil else { return nil }
+        // A namespace's permit counts its body.
+        let usesBudget = !isRead && view == nil
+        let reservation = usesBudget ? budget.reserve(request.head.bodyBytes ?? 0) : nil
+        guard !usesBudget || reservation != nil else { return nil }
         let limiter = limits.limiter(for: caller)
         let allowance = limiter.take(caller.id)
         guard allowance.isGranted else { return nil }
@@ -88,7 +91,8 @@ package final class DirectKeyValueHandler: Sendable {
             start: start,
             reservation: reservation,
             path: target.path,
-            permit: permit
+            permit: permit,
+            view: view
         )
     }
 

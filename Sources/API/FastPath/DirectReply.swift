@@ -18,6 +18,8 @@ struct DirectReceipt {
     var path: [UInt8] = []
     /// Counts the request towards its namespace's limits.
     var permit: Permit?
+    /// The namespace whose memory a large response takes.
+    var view: NamespaceView?
 }
 
 /// The result of a fast-path request.

@@ -72,10 +72,14 @@ package final class DirectRequests: ChannelDuplexHandler, RemovableChannelHandle
 
     package func handlerAdded(context: ChannelHandlerContext) {
         self.context = context
+        client.channel = context.channel
         client.origin = DirectOrigin(peer: context.channel.remoteAddress?.ipAddress, proxies: handler.proxies)
     }
 
-    package func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }
+    package func handlerRemoved(context: ChannelHandlerContext) {
+        self.context = nil
+        client.channel = nil
+    }
 
     // MARK: Inbound events
 

@@ -2,6 +2,8 @@ internal import APIKit
 internal import APIPlatform
 internal import APIStore
 internal import HTTPTypes
+internal import Hummingbird
+internal import KVService
 internal import KVStore
 
 /// Fast-path responses to single-key requests.
@@ -20,7 +22,8 @@ extension DirectResponseWriter {
         switch result {
         case .success(let found?):
             do throws(Problem) {
-                let reservation = try budget.reserve(responseBytes: found.bytes.count)
+                let view = found.bytes.count > ResponseBody.partBytes ? request.view : nil
+                let reservation = try (view?.budget ?? budget).reserve(responseBytes: found.bytes.count)
                 writeHead(200, request, client, &head, bodyBytes: found.bytes.count) { head in
                     Self.write(found.version, &head)
                     head.append(Self.valueHeaders)

@@ -17,7 +17,7 @@ package struct KeyStore: Sendable {
     /// Reads a key linearizably, or at a past timestamp.
     package func get(_ key: [UInt8], at timestamp: Timestamp? = nil) async throws -> StoredEntry? {
         let stored = try scope.stored(key)
-        return try await admitted {
+        return try await admitted(reading: 1) {
             guard timestamp != nil else { return try await database.latest(of: stored) }
             return try await snapshot(at: timestamp).get(stored)
         }.map(scope.plain)
@@ -38,7 +38,7 @@ package struct KeyStore: Sendable {
     ) async throws -> KeyPage {
         guard !isReversed || database.level >= .namespaces else { throw ServiceError.upgradeNotFinished }
         let range = try scope.stored(selection)
-        return try await admitted {
+        return try await admitted(reading: limit) {
             let snapshot = try await snapshot(at: timestamp)
             var page = EntryPage(entries: [], next: cursor.map { scope.base + $0 })
             let scanLimit = ScanLimit(entries: limit, valueBytes: keysOnly ? 0 : nil, isReversed: isReversed)
@@ -96,9 +96,15 @@ package struct KeyStore: Sendable {
         return try await execute(request).timestamp
     }
 
-    func admitted<Value>(bytes: Int = 0, _ body: () async throws -> Value) async throws -> Value {
+    /// - Parameter values: The most whole values that `body` reads at a time; `.max` for a page.
+    func admitted<Value>(
+        bytes: Int = 0,
+        reading values: Int = 0,
+        _ body: () async throws -> Value
+    ) async throws -> Value {
         let permit = try await view?.runtime.admit(bytes: bytes)
-        defer { withExtendedLifetime(permit) {} }
+        let share = values > 0 ? try await view?.runtime.admitRead(values: values) : nil
+        defer { withExtendedLifetime((permit, share)) {} }
         return try await body()
     }
 

@@ -4,8 +4,11 @@ internal import Synchronization  // impure: locks only
 /// A node's share of a namespace's load. The totals count from when the node first saw the namespace.
 package struct NamespaceLoad: Hashable, Sendable {
     package internal(set) var bytesInFlight = 0
-    /// Open watches, and requests for locks.
+    /// Open watches, and waits for locks.
     package internal(set) var waiters = 0
+    package internal(set) var connections = 0
+    /// Bodies, responses and events that are being received or sent.
+    package internal(set) var heldBytes = 0
     /// The leases of the whole cluster, as far as this node has followed them.
     package internal(set) var leases = 0
     package internal(set) var requests = 0
@@ -21,12 +24,14 @@ package struct NamespaceLoad: Hashable, Sendable {
 /// Holds a part of a namespace's capacity until it is released.
 package final class Permit: Sendable {
     private let runtime: NamespaceRuntime
-    /// Nil for a waiter.
-    private let bytes: Int?
+    /// Zero for a waiter.
+    private let bytes: Int
+    private let share: Share?
 
-    fileprivate init(_ runtime: NamespaceRuntime, bytes: Int?) {
+    fileprivate init(_ runtime: NamespaceRuntime, bytes: Int, _ share: Share?) {
         self.runtime = runtime
         self.bytes = bytes
+        self.share = share
     }
 
     deinit { runtime.release(bytes: bytes) }
@@ -38,13 +43,12 @@ final class SharedRuntime: Sendable {
     let direct: (any DirectBackend)?
     let throttle = Throttle()
     let sleep: @Sendable (Duration) async throws -> Void
-    let maxWaiters: Int
-    let waiters = Atomic(0)
+    let pools: NodePools
     private let witness: (any RecoveryWitness)?
 
-    init(_ database: Database, maxWaiters: Int, sleep: @escaping @Sendable (Duration) async throws -> Void) {
+    init(_ database: Database, _ pools: NodePools, sleep: @escaping @Sendable (Duration) async throws -> Void) {
         self.database = database
-        self.maxWaiters = maxWaiters
+        self.pools = pools
         self.sleep = sleep
         direct = database.direct
         witness = database.recoveryWitness
@@ -69,24 +73,32 @@ final class NamespaceRuntime: Sendable {
 
     /// A request that would wait longer for its turn is refused.
     private static let maxDelay = Duration.seconds(1)
+    /// Without it, the queued reads would time out one after the other while the store is unavailable.
+    private static let maxReadDelay = Duration.seconds(5)
     private static let maxGrants = 1_000
     /// Turns that were not used for so long can be made up for.
     private static let burst = Duration.milliseconds(20)
 
     let layout: NamespaceKeys
     let shared: SharedRuntime
+    let shares: NamespaceShares
     let hub: WatchHub
     let renewals: RenewalBatcher
     private let state = Mutex(State())
 
     init(_ id: NamespaceID, _ shared: SharedRuntime) {
+        shares = NamespaceShares(id, shared.pools)
         layout = NamespaceKeys(id)
         self.shared = shared
         hub = WatchHub(shared.database, following: layout.watched)
         renewals = RenewalBatcher(shared.database, layout)
     }
 
-    var load: NamespaceLoad { state.withLock { $0.load } }
+    var load: NamespaceLoad {
+        var load = state.withLock { $0.load }
+        shares.report(to: &load)
+        return load
+    }
 
     /// The admitted requests so far. A large one counts as several.
     var turns: Int { state.withLock { $0.turns } }
@@ -130,9 +142,9 @@ final class NamespaceRuntime: Sendable {
     // MARK: Admission
 
     /// Returns nil, and counts nothing, if the request would have to wait or be refused.
-    func admitNow(bytes: Int) -> Permit? {
+    func admitNow(bytes: Int, holding share: Share? = nil) -> Permit? {
         guard takeTurn(bytes: bytes, within: .zero) != nil else { return nil }
-        return reserve(bytes: bytes)
+        return reserve(bytes: bytes, holding: share)
     }
 
     func admit(bytes: Int) async throws -> Permit {
@@ -148,29 +160,28 @@ final class NamespaceRuntime: Sendable {
         return permit
     }
 
-    /// Admits a watch, or a request for a lock.
+    /// Waits for the memory of an admitted request's reads.
+    func admitRead(values: Int) async throws -> Share {
+        let began = shared.database.now
+        let share = await shares.reserveRead(values: values)
+        guard shared.database.now - began < Self.maxReadDelay else {
+            throw shed("A namespace reads at most \(ServiceLimits.bytesBeingRead >> 20) MiB at a time on a node.")
+        }
+        return share
+    }
+
+    /// Admits a watch, or a wait for a lock.
     func admitWaiter() async throws -> Permit {
-        let total = shared.waiters.add(1, ordering: .relaxed).newValue
-        let own = state.withLock { state in
-            state.load.waiters += 1
+        let permit = Permit(self, bytes: 0, try shares.reserveWaiter())
+        state.withLock { state in
             state.turns += 1
             state.load.requests += 1
-            return state.load.waiters
-        }
-        let permit = Permit(self, bytes: nil)
-        guard own <= ServiceLimits.waiters else {
-            throw shed("A namespace has at most \(ServiceLimits.waiters) watches and waits for locks on a node.")
-        }
-        guard total <= shared.maxWaiters else {
-            throw shed(
-                "This node has at most \(shared.maxWaiters) watches and waits for locks: half of http.connections."
-            )
         }
         try await waitForTurn(bytes: 0)
         return permit
     }
 
-    private func reserve(bytes: Int) -> Permit? {
+    private func reserve(bytes: Int, holding share: Share? = nil) -> Permit? {
         let bytes = max(bytes, ServiceLimits.requestBytes)
         let fits = state.withLock { state in
             guard state.load.bytesInFlight + bytes <= ServiceLimits.bytesInFlight else { return false }
@@ -179,14 +190,10 @@ final class NamespaceRuntime: Sendable {
             state.load.requests += 1
             return true
         }
-        return fits ? Permit(self, bytes: bytes) : nil
+        return fits ? Permit(self, bytes: bytes, share) : nil
     }
 
-    fileprivate func release(bytes: Int?) {
-        if let bytes { return count { $0.bytesInFlight -= bytes } }
-        count { $0.waiters -= 1 }
-        shared.waiters.subtract(1, ordering: .relaxed)
-    }
+    fileprivate func release(bytes: Int) { count { $0.bytesInFlight -= bytes } }
 
     private func waitForTurn(bytes: Int) async throws {
         guard let delay = takeTurn(bytes: bytes, within: Self.maxDelay) else {

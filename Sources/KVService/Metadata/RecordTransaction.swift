@@ -3,8 +3,8 @@ package import KVStore
 /// A transaction over keys with metadata, whose caller decides what to write from what it has read. Reads see its earlier
 /// writes. It may put a key only once.
 package final class RecordTransaction {
-    private let view: NamespaceView
-    private let transaction: Transaction
+    let view: NamespaceView
+    let transaction: Transaction
     /// Never iterated.
     private var leases: [LeaseID: Lease] = [:]
     private var mostKeys = 0
@@ -114,13 +114,16 @@ package final class RecordTransaction {
 extension NamespaceView {
     /// Runs `body` in a transaction, and again after a conflict.
     ///
-    /// - Parameter bytes: The size of the request.
+    /// - Parameters:
+    ///   - bytes: The size of the request.
+    ///   - values: The most values that it reads at a time; `.max` if it scans them.
     /// - Returns: The result, and the timestamp of the commit or else of the snapshot.
     package func transact<Value>(
         bytes: Int,
+        reading values: Int = 1,
         _ body: (RecordTransaction) async throws -> Value
     ) async throws -> (value: Value, timestamp: Timestamp) {
-        try await keys.admitted(bytes: bytes) { try await commit(body) }
+        try await keys.admitted(bytes: bytes, reading: values) { try await commit(body) }
     }
 
     /// Puts a key without a lease. Unless another write intervenes, this needs no snapshot, which saves a round trip.

@@ -64,6 +64,8 @@ package struct ResponseCompression: RouterMiddleware {
         guard let length = response.body.contentLength, bodyBytes.contains(length), let type = headers[.contentType],
             textTypes.contains(where: { type.utf8.starts(with: $0.utf8) })
         else { return false }
+        // A compressed copy for each watcher would count against the site's memory, and not against the namespace's.
+        if length > ResponseBody.partBytes, request.uri.path.hasPrefix("/v1/namespaces/") { return false }
         return response.status != .partialContent && !headers.contains(.contentEncoding)
             && !headers.contains(.contentDisposition)
             && (!headers.contains(.eTag) || documentPaths.contains(request.uri.path))

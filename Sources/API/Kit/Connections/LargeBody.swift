@@ -9,10 +9,7 @@ extension MemoryBudget {
     /// - Throws: 503 if the budget is exhausted. A mutating request must therefore reserve before it writes.
     package func reserve(responseBytes: Int) throws(Problem) -> Reservation? {
         guard responseBytes > ResponseBody.partBytes else { return nil }
-        guard let reservation = reserve(responseBytes) else {
-            throw .overloaded("Too many large responses are being sent.")
-        }
-        return reservation
+        return try reserve(responseBytes, refusal: "Too many large responses are being sent.")
     }
 }
 

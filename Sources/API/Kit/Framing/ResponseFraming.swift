@@ -20,12 +20,7 @@ package struct ResponseFraming: RouterMiddleware {
         var response = try await next(request, context)
         guard request.method != .head, needsSpool(response) else { return response }
         let body = try await BodySpool.measure(response.body, within: budget) { await context.hasClientLeft() }
-        // Unpaced, all parts would be queued before the connection reports backpressure, and would leave the budget.
-        let paced = body.map { part in
-            try await context.awaitEventLoop()
-            return part
-        }
-        response.body = ResponseBody(contentLength: body.contentLength) { try await paced.write($0) }
+        response.body = context.paced(body)
         return response
     }
 

@@ -1,6 +1,6 @@
 package import Hummingbird
 internal import Logging
-internal import NIOCore
+package import NIOCore
 
 /// The next responder in a middleware chain.
 package typealias NextResponder = @concurrent (Request, APIContext) async throws -> Response
@@ -15,7 +15,7 @@ package struct APIContext: RequestContext {
     /// The authenticated caller. Nil before authentication, or if there is no token.
     package var caller: Caller?
 
-    private let channel: any Channel
+    package let channel: any Channel
 
     package init(source: ApplicationRequestContextSource) {
         coreContext = .init(source: source)
@@ -29,8 +29,18 @@ package struct APIContext: RequestContext {
     }
 
     /// Returns once the connection's event loop has handled the writes so far.
-    func awaitEventLoop() async throws {
+    package func awaitEventLoop() async throws {
         if channel.parent != nil { try await channel.eventLoop.submit {}.get() }
+    }
+
+    /// Returns a body that waits for the connection between its parts. Otherwise all parts would be queued before the
+    /// connection reports backpressure, and would leave the memory budget.
+    package func paced(_ body: ResponseBody) -> ResponseBody {
+        let paced = body.map { part in
+            try await awaitEventLoop()
+            return part
+        }
+        return ResponseBody(contentLength: body.contentLength) { try await paced.write($0) }
     }
 
     /// Returns whether the client has closed the connection. That does not cancel the request's task.

@@ -23,9 +23,7 @@ package struct RequestBodies: Sendable {
     package func read(_ request: Request, limitBytes: Int) async throws -> Held {
         let announced = request.headers[.contentLength].flatMap { Int($0) }
         if let announced, announced > limitBytes { throw Problem.bodyTooLarge(limitBytes: limitBytes) }
-        guard let reservation = budget.reserve(announced ?? limitBytes) else {
-            throw Problem.overloaded("Too many bodies are being received.")
-        }
+        let reservation = try budget.reserve(announced ?? limitBytes, refusal: "Too many bodies are being received.")
         do {
             return Held(buffer: try await request.body.collect(upTo: limitBytes), reservation: reservation)
         } catch is NIOTooManyBytesError {

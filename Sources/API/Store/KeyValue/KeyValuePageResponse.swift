@@ -14,9 +14,6 @@ internal import NIOCore
 /// A page can be several megabytes. The raw values count against the memory budget, and the JSON is generated
 /// incrementally.
 struct KeyValuePageResponse: Sendable {
-    /// A multiple of three, so that the base64 of the pieces concatenates to that of the whole.
-    private static let pieceBytes = 24 << 10
-
     private let entries: [(key: [UInt8], value: [UInt8]?, version: String, isCounter: Bool)]
     /// The members after the items.
     var members: JSON.Members
@@ -45,61 +42,26 @@ struct KeyValuePageResponse: Sendable {
 
     private func body(in budget: MemoryBudget) throws(Problem) -> ResponseBody {
         let bytes = entries.reduce(0) { $0 + $1.key.count + ($1.value?.count ?? 0) }
-        guard bytes > Self.pieceBytes else {
-            var text = ByteBuffer()
-            for piece in pieces { Self.write(piece, into: &text) }
-            return ResponseBody(byteBuffer: text)
-        }
-        let reservation = try budget.reserve(responseBytes: bytes + ResponseBody.partBytes)
-        return ResponseBody { writer in
-            var text = ByteBuffer()
-            for piece in pieces {
-                Self.write(piece, into: &text)
-                guard text.readableBytes >= ResponseBody.partBytes else { continue }
-                try await writer.write(text)
-                text = ByteBuffer()
-            }
-            try await writer.write(text)
-            try await writer.finish(nil)
-            withExtendedLifetime(reservation) {}
-        }
+        let pieces = pieces
+        let reservation = try budget.reserve(responseBytes: bytes + pieces.count * MemoryLayout<JSONPiece>.stride)
+        return .json(holding: reservation) { AnySequence(pieces) }
     }
 
-    private enum Piece {
-        case text(JSON, after: StaticString)
-        case markup(StaticString)
-        case value(ArraySlice<UInt8>)
-    }
-
-    /// The pieces of the response, in order.
-    private var pieces: [Piece] {
-        var pieces = [Piece.markup("{\"items\":[")]
+    private var pieces: [JSONPiece] {
+        var pieces = [JSONPiece.markup("{\"items\":[")]
         for (number, entry) in entries.enumerated() {
-            let key = JSON.key(entry.key)
-            pieces += [.text(.string(key.name), after: number == 0 ? "{" : ",{"), .text(key.value, after: ":")]
-            if let value = entry.value {
-                pieces.append(.markup(",\"value\":\""))
-                pieces += stride(from: 0, to: value.count, by: Self.pieceBytes).map { start in
-                    Piece.value(value[start..<min(start + Self.pieceBytes, value.count)])
-                }
-                pieces.append(.markup("\""))
-            }
-            pieces.append(.text(.string(entry.version), after: ",\"version\":"))
-            pieces.append(.markup(entry.isCounter ? ",\"counter\":true}" : "}"))
+            pieces.append(.markup(number == 0 ? "{" : ",{"))
+            pieces += JSONPiece.members(
+                key: entry.key,
+                value: entry.value?[...],
+                version: entry.version,
+                isCounter: entry.isCounter
+            )
+            pieces.append(.markup("}"))
         }
         pieces.append(.markup("]"))
         for member in members { pieces += [.text(.string(member.name), after: ","), .text(member.value, after: ":")] }
         return pieces + [.markup("}")]
-    }
-
-    private static func write(_ piece: Piece, into text: inout ByteBuffer) {
-        switch piece {
-        case .text(let json, let markup):
-            text.writeStaticString(markup)
-            json.write(into: &text)
-        case .markup(let markup): text.writeStaticString(markup)
-        case .value(let bytes): text.writeBytes(Base64.encode(Array(bytes)))
-        }
     }
 }
 

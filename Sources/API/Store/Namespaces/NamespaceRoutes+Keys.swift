@@ -64,7 +64,7 @@ extension NamespaceRoutes {
         let page = try await range.page(of: view.keys, timestamps, keysOnly: keysOnly)
         var response = KeyValuePageResponse(page, keysOnly: keysOnly)
         response.members.append(("watchCursor", .string(view.cursor(at: page.at).description)))
-        return try response.response(in: bodies.budget)
+        return try response.response(in: view.budget)
     }
 
     private func deleteRange(_ request: Request, _ context: APIContext, _ view: NamespaceView) async throws -> Response
@@ -85,13 +85,13 @@ extension NamespaceRoutes {
 
     private func value(_ request: Request, _ context: APIContext, _ view: NamespaceView) async throws -> Response {
         let found = try await view.keys.get(key(request), at: timestamps.timestamp(Query(of: request)))
-        return try KeyValueRoutes.response(found.map { VersionedValue($0) }, to: request, in: bodies.budget)
+        return try KeyValueRoutes.response(found.map { VersionedValue($0) }, to: request, in: view.budget)
     }
 
     private func put(_ request: Request, _ context: APIContext, _ view: NamespaceView) async throws -> Response {
         let (key, lifetime) = try (key(request), lifetime(Query(of: request)))
         let condition = try Conditions.ofWrite(request.headers)
-        let body = try await bodies.read(request, limitBytes: view.maxValueBytes)
+        let body = try await view.bodies.read(request, limitBytes: view.maxValueBytes)
         defer { withExtendedLifetime(body.reservation) {} }
         let version = try await write(key, if: condition, view) { check in
             try await view.keys.put(Array(body.buffer.readableBytesView), at: key, if: check, lifetime: lifetime)
@@ -150,7 +150,7 @@ extension NamespaceRoutes {
     }
 
     private func endpoint(_ view: NamespaceView) -> TransactionEndpoint {
-        TransactionEndpoint(view.keys, outcomes: "/v1/namespaces/\(view.namespace.name)/transactions", bodies)
+        TransactionEndpoint(view.keys, outcomes: "/v1/namespaces/\(view.namespace.name)/transactions", view.bodies)
     }
 
     private func key(_ request: Request) throws(Problem) -> [UInt8] {

@@ -41,8 +41,20 @@ extension NamespaceRoutes {
             MetricFamily(
                 "gala_namespace_waiters",
                 .gauge,
-                help: "Open watches and requests for locks on this node.",
+                help: "Open watches and waits for locks on this node.",
                 samples: samples { $1.waiters }
+            ),
+            MetricFamily(
+                "gala_namespace_connections",
+                .gauge,
+                help: "Connections to this node that a namespace has used last.",
+                samples: samples { $1.connections }
+            ),
+            MetricFamily(
+                "gala_namespace_held_bytes",
+                .gauge,
+                help: "Memory for a namespace's bodies, responses and events on this node.",
+                samples: samples { $1.heldBytes }
             ),
             MetricFamily(
                 "gala_namespace_bytes_in_flight",

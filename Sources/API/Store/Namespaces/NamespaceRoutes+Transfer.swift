@@ -87,11 +87,11 @@ extension NamespaceRoutes {
         let cursor = try range.cursor
         let at = if let timestamp = cursor?.timestamp { timestamp } else { try await timestamps.timestamp(range.query) }
         let page = try await view.export(range.selection, at: at, cursor: cursor?.key, limit: range.limit)
-        return try KeyValuePageResponse(page).response(in: bodies.budget)
+        return try KeyValuePageResponse(page).response(in: view.budget)
     }
 
     private func load(_ request: Request, _ context: APIContext, _ view: NamespaceView) async throws -> Response {
-        let held = try await bodies.read(request, limitBytes: view.keys.maxBodyBytes)
+        let held = try await view.bodies.read(request, limitBytes: view.keys.maxBodyBytes)
         defer { withExtendedLifetime(held.reservation) {} }
         var members = try BodyMembers(of: request, held.buffer)
         var items: [(key: [UInt8], content: StoredEntry.Content)] = []
@@ -122,7 +122,7 @@ extension NamespaceRoutes {
     private func revert(_ request: Request, _ context: APIContext, _ view: NamespaceView) async throws -> Response {
         // The response names keys, and the request copies values.
         guard context.caller?.key?.scopes.contains(.read) != false else { throw Problem.forbidden }
-        var members = try BodyMembers(of: request, try await bodies.read(request, limitBytes: 64 << 10).buffer)
+        var members = try BodyMembers(of: request, try await view.bodies.read(request, limitBytes: 64 << 10).buffer)
         let (time, isPreview) = try (members.string("at", bytes: 1...64), members.flag("preview"))
         let selection = members.hasRange ? try members.selection() : KeySelection()
         let cursorText = try members.optionalString("cursor", bytes: 1...(8 << 10))

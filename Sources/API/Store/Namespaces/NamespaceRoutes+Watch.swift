@@ -70,21 +70,17 @@ extension NamespaceRoutes {
                 var watch = watch
                 return try await next(of: &watch, wait: wait, context)
             }
-            let reservation = try bodies.budget.reserve(responseBytes: Self.size(of: page))
-            let json = JSON.object([
-                ("items", .array(page.commits.map(Self.json))), ("nextCursor", .string("\(page.next)")),
-            ])
             return Response(
                 status: .ok,
                 headers: [.contentType: "application/json", .cacheControl: "no-store"],
-                body: .counted(json.text, by: reservation)
+                body: try WatchResponse(page, of: view).body
             )
         }
         return Response(
             status: .ok,
             headers: [.contentType: "text/event-stream", .cacheControl: "no-store", .accelBuffering: "no"],
             body: ResponseBody { writer in
-                try await stream(watch, context, to: &writer)
+                try await stream(watch, of: view, context, to: &writer)
                 try await writer.finish(nil)
             }
         )
@@ -107,7 +103,7 @@ extension NamespaceRoutes {
         let deadline = ContinuousClock.now + wait
         var left = wait
         while true {
-            let page = try await watch.next(wait: min(left, Self.revocationInterval))
+            let page = try await watch.nextEnvelopes(wait: min(left, Self.revocationInterval))
             if await isRevoked(context) { throw Problem.invalidToken }
             left = deadline - .now
             if !page.commits.isEmpty || left <= .zero || Task.isCancelled { return page }
@@ -116,6 +112,7 @@ extension NamespaceRoutes {
 
     @concurrent private func stream(
         _ watch: Watch,
+        of view: NamespaceView,
         _ context: APIContext,
         to writer: inout any ResponseBodyWriter
     ) async throws {
@@ -124,31 +121,25 @@ extension NamespaceRoutes {
         try await writer.write(Self.event("progress", id: watch.cursor, .object([])))
         var progressAt = ContinuousClock.now + Self.progressInterval
         while !Task.isShuttingDownGracefully, !Task.isCancelled {
-            var text = ByteBuffer()
-            let reservation: MemoryBudget.Reservation?
+            let page: WatchResponse
             do {
-                let page = try await next(of: &watch, wait: Self.revocationInterval, context)
-                reservation = try bodies.budget.reserve(responseBytes: Self.size(of: page))
-                for commit in page.commits {
-                    text.writeImmutableBuffer(Self.event("commit", id: watch.cursor(after: commit), Self.json(commit)))
-                }
+                page = try WatchResponse(await next(of: &watch, wait: Self.revocationInterval, context), of: view)
             } catch {
                 let problem =
                     error as? Problem ?? (error as? ServiceError)?.problem
                     ?? Problem(KeyValueError(error as? TransactionError ?? .stopping), location: "")
                 return try await writer.write(Self.event("error", id: nil, problem.json(requestID: context.requestID)))
             }
+            var events = page.events.makeIterator()
+            while let part = events.nextPart() {
+                try await writer.write(part)
+                // So that the next write sees the backpressure, and waits for the client.
+                if part.readableBytes >= ResponseBody.partBytes { try await context.awaitEventLoop() }
+            }
             if ContinuousClock.now >= progressAt - Self.revocationInterval {
-                text.writeImmutableBuffer(Self.event("progress", id: watch.cursor, .object([])))
+                try await writer.write(Self.event("progress", id: watch.cursor, .object([])))
                 progressAt = .now + Self.progressInterval
             }
-            // In parts, so that the write waits for the client.
-            while let part = text.readSlice(length: min(text.readableBytes, ResponseBody.partBytes)),
-                part.readableBytes > 0
-            {
-                try await writer.write(part)
-            }
-            withExtendedLifetime(reservation) {}
         }
     }
 
@@ -157,22 +148,5 @@ extension NamespaceRoutes {
         data.write(into: &text)
         text.writeStaticString("\n\n")
         return text
-    }
-
-    private static func json(_ commit: WatchPage.Commit) -> JSON {
-        let events = commit.events.map { event in
-            JSON.object(
-                [("type", .string(event.entry == nil ? "delete" : "put")), JSON.key(event.key)]
-                    + (event.entry.map(JSON.members) ?? [])
-            )
-        }
-        return .object([("timestamp", .timestamp(commit.timestamp)), ("events", .array(events))])
-    }
-
-    /// About the size of the JSON.
-    private static func size(of page: WatchPage) -> Int {
-        page.commits.lazy.flatMap(\.events).reduce(0) { sum, event in
-            sum + 160 + (event.key.count + (event.entry.map { VersionedValue($0).bytes.count } ?? 0)) / 3 * 4
-        }
     }
 }

@@ -32,8 +32,6 @@ package struct NamespaceRoutes: CoreRouteGroup {
     let service: NamespaceService
     let authentication: Authentication
     let timestamps: TimestampResolver
-    /// Applications have a memory budget of their own, so that their slow clients cannot use up the site's.
-    let bodies = RequestBodies(budget: MemoryBudget(limitBytes: 128 << 20))
 
     init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
@@ -77,7 +75,12 @@ package struct NamespaceRoutes: CoreRouteGroup {
         operation.endsInWildcard = operation.path.hasSuffix("{key}") || operation.path.hasSuffix("{lock}")
         operation.problems += problems + ProblemKind.of(.namespaceNotFound, .invalid)
         if !scopes.isEmpty { operation.problems.append(ProblemKind(.outsidePrefix)) }
-        return Route(operation, respond: respond)
+        let isRenewal = operation.path.hasSuffix("/renewals")
+        return Route(operation) { request, context, dependencies in
+            try await withinShares(request, context, dependencies, isRenewal: isRenewal) { dependencies in
+                try await respond(request, context, dependencies)
+            }
+        }
     }
 
     /// Creates a route that reads the request itself, because its keys are bytes.

@@ -1,0 +1,50 @@
+internal import APIKit
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVService
+internal import NIOCore
+
+extension NamespaceRoutes {
+    /// How long a refused connection stays open, so that its client can finish sending and read the response.
+    private static let refusalTimeout = TimeAmount.seconds(1)
+
+    /// Runs a route within the shares of connections and memory of its API key's namespace. Administrators are not
+    /// counted, so they can inspect a namespace that has used up its shares.
+    ///
+    /// - Parameter isRenewal: A renewal is served on any connection.
+    func withinShares(
+        _ request: Request,
+        _ context: APIContext,
+        _ dependencies: RouteDependencies,
+        isRenewal: Bool,
+        _ respond: @Sendable (RouteDependencies) async throws -> Response
+    ) async throws -> Response {
+        guard let id = context.caller?.key?.namespace, let view = service.lastView(of: NamespaceID(id)) else {
+            return try await respond(dependencies).paced(by: context)
+        }
+        do {
+            try view.admit(context.channel)
+        } catch {
+            defer { context.channel.eventLoop.scheduleTask(in: Self.refusalTimeout, context.closeConnection) }
+            var response = try await ProblemMiddleware().handle(request, context: context) { _, _ in
+                guard isRenewal else { throw error }
+                return try await respond(dependencies)
+            }
+            response.headers[.connection] = "close"
+            return response
+        }
+        // The other methods of leases and locks are small, and must work when the memory is used up.
+        let own = request.method == .get ? RouteDependencies(bodies: view.bodies, timestamps: timestamps) : dependencies
+        return try await respond(own).paced(by: context)
+    }
+}
+
+extension Response {
+    /// Keeps a large body within its reservation; see ``APIContext/paced(_:)``.
+    func paced(by context: APIContext) -> Response {
+        guard body.contentLength ?? 0 > ResponseBody.partBytes else { return self }
+        var response = self
+        response.body = context.paced(body)
+        return response
+    }
+}

@@ -1,0 +1,108 @@
+internal import KVStore
+internal import Synchronization  // impure: locks only
+
+/// The pools of a node. The site uses none of them.
+final class NodePools: Sendable {
+    let waiters: SharedPool
+    let connections: SharedPool
+    /// Bodies, responses and events. A client decides how long they are held, so requests beyond it are refused.
+    let memory: SharedPool
+    /// The largest possible results of the reads in progress. They end by themselves, so further ones wait.
+    let reads = SharedPool(maxShare: ServiceLimits.bytesBeingRead)
+    /// Never iterated.
+    fileprivate let connectionShares = Mutex<[ObjectIdentifier: Share]>([:])
+
+    init(_ options: NamespaceService.Options) {
+        waiters = SharedPool(maxShare: options.maxWaiters)
+        connections = SharedPool(maxShare: options.maxConnections)
+        memory = SharedPool(maxShare: options.maxHeldBytes)
+    }
+}
+
+/// One namespace's access to the pools of a node; see ``SharedPool``.
+package final class NamespaceShares: Sendable {
+    let commits = CommitTable()
+    private let id: NamespaceID
+    private let pools: NodePools
+    private let refusals = Atomic(0)
+
+    init(_ id: NamespaceID, _ pools: NodePools) {
+        self.id = id
+        self.pools = pools
+    }
+
+    func report(to load: inout NamespaceLoad) {
+        load.waiters = pools.waiters.held(by: id)
+        load.connections = pools.connections.held(by: id)
+        load.heldBytes = pools.memory.held(by: id)
+        load.shedRequests += refusals.load(ordering: .relaxed)
+    }
+
+    // MARK: Memory
+
+    /// Reserves memory for a body, a response, or events that wait for a client.
+    package func reserve(bytes: Int) throws(ServiceError) -> Share {
+        if let share = pools.memory.take(bytes, for: id) { return share }
+        throw refusal(
+            "memory for bodies, responses and events",
+            limit: "\(pools.memory.maxShare >> 20) MiB",
+            "Read responses promptly, or send fewer large requests at once."
+        )
+    }
+
+    /// Waits until there is memory for a read of the store. Never nest it, or hold it while waiting for a client.
+    ///
+    /// - Parameter values: The most values that the read returns; `.max` for a page.
+    package func reserveRead(values: Int) async -> Share {
+        await pools.reads.wait(for: Self.maxBytes(of: values), as: id)
+    }
+
+    /// Like ``reserveRead(values:)`` for one value without metadata, but returns nil instead of waiting.
+    func reserveReadNow() -> Share? { pools.reads.take(KeyValueLimits.valueBytes, for: id) }
+
+    /// A page ends with the value that crosses ``WireLimits/readBytes``.
+    private static func maxBytes(of values: Int) -> Int {
+        min(values, WireLimits.readBytes / ServiceLimits.largeValueBytes + 1) * ServiceLimits.largeValueBytes
+    }
+
+    // MARK: Waiters and connections
+
+    func reserveWaiter() throws(ServiceError) -> Share {
+        if let share = pools.waiters.take(1, for: id) { return share }
+        throw refusal(
+            "watches and waits for locks",
+            limit: "\(pools.waiters.maxShare)",
+            "End some, use another node, or raise http.connections."
+        )
+    }
+
+    /// Counts a connection for this namespace, until it closes or another namespace uses it, as behind a proxy.
+    ///
+    /// - Returns: Whether it was not counted before. If so, call ``release(connection:)`` when it closes.
+    package func admit(connection: ObjectIdentifier) throws(ServiceError) -> Bool {
+        if pools.connectionShares.withLock({ $0[connection]?.owner }) == id { return false }
+        guard let share = pools.connections.take(1, for: id) else {
+            throw refusal(
+                "connections",
+                limit: "\(pools.connections.maxShare)",
+                "Reuse or close some, or raise http.connections."
+            )
+        }
+        return pools.connectionShares.withLock { $0.updateValue(share, forKey: connection) } == nil
+    }
+
+    package func release(connection: ObjectIdentifier) {
+        _ = pools.connectionShares.withLock { $0.removeValue(forKey: connection) }
+    }
+
+    private func refusal(_ resource: String, limit: String, _ advice: String) -> ServiceError {
+        refusals.add(1, ordering: .relaxed)
+        return ServiceError(
+            .overloaded,
+            """
+            The namespace has used its share of this node's \(resource): at most \(limit), and less while other \
+            namespaces use theirs. \(advice)
+            """
+        )
+    }
+}
