@@ -21,13 +21,32 @@ package struct KeyScope: Sendable {
 
     /// Refuses a key, or the name of a lock, outside the prefix.
     package func check(_ name: [UInt8]) throws(ServiceError) {
-        guard name.starts(with: prefix) else {
-            throw ServiceError(.outsidePrefix, "It must begin with \(String(decoding: prefix, as: UTF8.self)).")
-        }
+        guard name.starts(with: prefix) else { throw outsidePrefix }
+    }
+
+    /// Refuses a selection of which the caller may use no key. A watch of it would be silent.
+    package func check(overlapping selection: KeySelection) throws(ServiceError) {
+        if try stored(selection).isEmpty, try !requested(selection).isEmpty { throw outsidePrefix }
+    }
+
+    /// Like ``stored(_:)-(KeySelection)``, but refuses a selection instead of cutting it, for a condition on all its keys.
+    func stored(whole selection: KeySelection) throws(ServiceError) -> KeyRange {
+        let (allowed, wanted) = (try stored(selection), try requested(selection))
+        guard wanted.isEmpty || allowed == wanted else { throw outsidePrefix }
+        return allowed
     }
 
     /// Returns the part of a selection that the caller may use.
     func stored(_ selection: KeySelection) throws(ServiceError) -> KeyRange {
+        let wanted = try requested(selection)
+        return KeyRange(prefix: base + prefix).clamped(from: wanted.lower, upTo: wanted.upper)
+    }
+
+    private var outsidePrefix: ServiceError {
+        ServiceError(.outsidePrefix, "It must begin with \(String(decoding: prefix, as: UTF8.self)).")
+    }
+
+    private func requested(_ selection: KeySelection) throws(ServiceError) -> KeyRange {
         for (field, bound) in [("prefix", selection.prefix), ("start", selection.start), ("end", selection.end)]
         where bound?.count ?? 0 > KeyValueLimits.keyBytes + 1 {
             throw .invalid(field, "must be at most \(KeyValueLimits.keyBytes) bytes")
@@ -35,9 +54,7 @@ package struct KeyScope: Sendable {
         if let start = selection.start, let end = selection.end, KeyOrder.compare(start, end) > 0 {
             throw .invalid("end", "must not be before start")
         }
-        let selected = KeyRange(prefix: base + (selection.prefix ?? []))
-        return KeyRange(prefix: base + prefix)
-            .clamped(from: selected.lower, upTo: selected.upper)
+        return KeyRange(prefix: base + (selection.prefix ?? []))
             .clamped(from: selection.start.map { base + $0 }, upTo: selection.end.map { base + $0 })
     }
 

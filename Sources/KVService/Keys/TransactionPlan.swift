@@ -20,7 +20,7 @@ struct TransactionPlan {
         reads = try request.reads.map { try scope.stored($0) }
         rangeReads = try request.rangeReads.map { try scope.stored($0.keys) }
         checks = try request.checks.map { try scope.stored($0.key) }
-        rangeChecks = try request.rangeChecks.map { try scope.stored($0.keys) }
+        rangeChecks = try request.rangeChecks.map { try scope.stored(whole: $0.keys) }
         rangeDeletions = try request.rangeDeletions.map { try scope.stored($0) }
         writes = try request.writes.map { try scope.stored($0.key) }
         guard request.writes.allSatisfy({ $0.bytes - $0.key.count <= store.maxValueBytes }) else {

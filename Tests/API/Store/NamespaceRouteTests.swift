@@ -162,6 +162,32 @@ import Testing
         }
     }
 
+    @Test func aParameterThatWasMeantToHaveAnEffectIsRefusedAndOthersAreIgnored() async throws {
+        try await NamespaceScene.run { scene in
+            try await scene.send("PUT /kv/c 1")
+            let before = scene.server.backend.contents
+            let mistakes = [
+                "GET /watch?": ["watchCursor", "at", "wait", "keys"],
+                "PUT /kv/a?": ["ttl", "TTL", "leaseId", "leaseid", "ttl_seconds"],
+                "DELETE /kv?start=a&": ["ned", "_", "limit"],
+                "GET /kv?": ["ned", "prefx", "limot", "keysonly", "range_end"],
+                "DELETE /kv/c?": ["prefix"], "GET /export?": ["reverse"], "POST /locks/a?": ["waitSeconds"],
+                "GET /leases?": ["nextCursor"],
+            ]
+            for (start, names) in mistakes {
+                for name in names {
+                    let response = try await scene.send("\(start)\(name)=1")
+                    #expect(response.json["errors"][0]["parameter"].string == name, "\(start)\(name)")
+                }
+            }
+            expect(try await scene.client.send(.put, "/v1/kv/a?ttlSeconds=1", body: "1").status == 422)
+            #expect(scene.server.backend.contents == before)
+            for start in ["GET /kv?", "GET /kv/c?", "PUT /kv/c?", "GET /watch?waitSeconds=0&"] {
+                expect(try await scene.send(start + "_=1&t=1&ts=1&rnd=1&nocache&cacheBuster=1&1799").status < 300)
+            }
+        }
+    }
+
     @Test func badInputNamesItsField() async throws {
         try await NamespaceScene.run { scene in
             let (long, future) = (String(repeating: "a", count: 4_097), "\(UInt64.max)")

@@ -19,6 +19,8 @@ package struct Query {
         self.items = items
     }
 
+    package var names: [String] { items.map(\.name) }
+
     /// Returns a parameter's bytes, or nil if it is absent.
     package func bytes(_ name: String) throws(Problem) -> [UInt8]? {
         let found = items.filter { $0.name == name }

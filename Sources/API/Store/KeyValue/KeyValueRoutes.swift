@@ -24,6 +24,12 @@ package struct KeyValueRoutes: Sendable {
     /// The route pattern that matches any key.
     package static let pattern = "/v1/kv/**"
 
+    private static let ofValue = KnownParameters(["at", "consistency"])
+    private static let ofPage = KnownParameters(
+        KeyQuery.listParameters.map(\.name) + ["limit", "cursor", "at", "consistency"]
+    )
+    private static let ofWrite = KnownParameters([])
+
     package func add(to router: RouteScope) {
         router.resource(Self.pattern, [.get: value, .put: put, .delete: delete])
         router.resource("/v1/kv", [.get: pageOrValue, .put: put, .delete: delete])
@@ -37,6 +43,7 @@ package struct KeyValueRoutes: Sendable {
 
     package func value(_ request: Request, _ context: APIContext) async throws -> Response {
         let key = try key(request)
+        try Self.ofValue.check(request)
         let query = try Query(of: request)
         let consistency = try consistency(query)
         let found: VersionedValue?
@@ -53,6 +60,7 @@ package struct KeyValueRoutes: Sendable {
 
     package func put(_ request: Request, _ context: APIContext) async throws -> Response {
         let key = try key(request)
+        try Self.ofWrite.check(request)
         let condition = try Conditions.ofWrite(request.headers)
         let body = try await bodies.read(request, limitBytes: KeyValueLimits.valueBytes)
         let value = Array(body.buffer.readableBytesView)
@@ -66,6 +74,7 @@ package struct KeyValueRoutes: Sendable {
 
     func delete(_ request: Request, _ context: APIContext) async throws -> Response {
         let key = try key(request)
+        try Self.ofWrite.check(request)
         let condition = try Conditions.ofWrite(request.headers)
         if condition == .isAbsent {
             throw Problem.invalid(parameter: "If-None-Match", "is not allowed with DELETE")
@@ -77,6 +86,7 @@ package struct KeyValueRoutes: Sendable {
     }
 
     private func page(_ request: Request) async throws -> Response {
+        try Self.ofPage.check(request)
         let range = try KeyQuery(request)
         let (limit, cursor, consistency) = try (range.limit, range.cursor, consistency(range.query))
         if let database = try database(for: range.query, if: ["start", "end", "reverse", "at"]) {

@@ -87,7 +87,10 @@ extension NamespaceRoutes {
     }
 
     private func selection(_ range: KeyQuery, _ scope: KeyScope) throws -> KeySelection {
-        guard let key = try range.query.bytes("key") else { return range.selection }
+        guard let key = try range.query.bytes("key") else {
+            try scope.check(overlapping: range.selection)
+            return range.selection
+        }
         guard range.selection == KeySelection(), 1...KeyValueLimits.keyBytes ~= key.count else {
             throw Problem.invalid(
                 parameter: "key",

@@ -75,10 +75,12 @@ package struct NamespaceRoutes: CoreRouteGroup {
         operation.endsInWildcard = operation.path.hasSuffix("{key}") || operation.path.hasSuffix("{lock}")
         operation.problems += problems + ProblemKind.of(.namespaceNotFound, .invalid)
         if !scopes.isEmpty { operation.problems.append(ProblemKind(.outsidePrefix)) }
+        let parameters = KnownParameters(of: operation)
         let isRenewal = operation.path.hasSuffix("/renewals")
         return Route(operation) { request, context, dependencies in
             try await withinShares(request, context, dependencies, isRenewal: isRenewal) { dependencies in
-                try await respond(request, context, dependencies)
+                try parameters.check(request)
+                return try await respond(request, context, dependencies)
             }
         }
     }
