@@ -30,6 +30,9 @@ public struct KeyValueClient: Sendable {
         func renew(at endpoint: String) -> Bool { false }
     }
 
+    /// How long the service keeps an id that never leaves its call. The call retries for at most half of it.
+    private static let shortIDSeconds = 600
+
     package let transport: Transport
 
     /// Creates a client, without connecting.
@@ -89,14 +92,14 @@ public struct KeyValueClient: Sendable {
     /// Sets a key's value, and returns its new version.
     @discardableResult
     public func put(_ key: ByteString, _ value: ByteString, lifetime: Lifetime = .permanent) async throws -> Timestamp {
-        var transaction = Transaction()
+        var transaction = Transaction.forOneCall()
         transaction.put(key, value, lifetime: lifetime)
         return try await commit(transaction).timestamp
     }
 
     /// Deletes a key if it exists.
     public func delete(_ key: ByteString) async throws {
-        var transaction = Transaction()
+        var transaction = Transaction.forOneCall()
         transaction.delete(key)
         try await commit(transaction)
     }
@@ -107,7 +110,7 @@ public struct KeyValueClient: Sendable {
     /// - Throws: ``ClientError/Code/limitExceeded`` if it has more keys than a transaction can delete.
     @discardableResult
     public func delete(range: KeyRange) async throws -> Int? {
-        var transaction = Transaction()
+        var transaction = Transaction.forOneCall()
         transaction.delete(range: range)
         return try await commit(transaction).deletedCounts?.first
     }
@@ -115,7 +118,9 @@ public struct KeyValueClient: Sendable {
     /// Commits a transaction, or returns its earlier outcome if its id has been used.
     @discardableResult
     public func commit(_ transaction: Transaction) async throws -> Transaction.Outcome {
-        let request = Transport.Request("POST", "/transactions", body: try transaction.body.encoded(), isWrite: true)
+        let path = "/transactions" + (transaction.isForOneCall ? "?idSeconds=\(Self.shortIDSeconds)" : "")
+        var request = Transport.Request("POST", path, body: try transaction.body.encoded(), isWrite: true)
+        if transaction.isForOneCall { request.repeatableUntil = .now + .seconds(Self.shortIDSeconds / 2) }
         let response = try await transport.send(request)
         do { return Transaction.Outcome(try response.decoded()) } catch {
             throw ClientError(.outcomeUnknown, "\(error)")

@@ -39,10 +39,19 @@ public struct Transaction: Sendable {
 
     /// The service commits each id once. A copy of a transaction has the same id.
     public let id: String
+    /// Whether only the retries of one call can repeat the id.
+    private(set) var isForOneCall = false
     private var operations: [String: [JSONObject]] = [:]
 
     /// - Parameter id: Up to 64 letters, digits, `-` and `_`. Nil for a random one.
     public init(id: String? = nil) { self.id = id ?? UUID().uuidString }
+
+    /// Returns a transaction whose outcome the service keeps for minutes instead of days. Commit it only once.
+    package static func forOneCall() -> Transaction {
+        var transaction = Transaction()
+        transaction.isForOneCall = true
+        return transaction
+    }
 
     public mutating func get(_ key: ByteString) { append(["keyBase64": key.base64], to: "reads") }
 

@@ -28,6 +28,8 @@ package final class Transport: Sendable {
         /// For one attempt. Nil for the client's option.
         var timeout: Duration?
         var retryTimeout: Duration?
+        /// No attempt is repeated later, whatever the timeouts.
+        package var repeatableUntil: ContinuousClock.Instant?
         /// If true, an attempt without a result makes the outcome unknown.
         let isWrite: Bool
 
@@ -145,13 +147,15 @@ package final class Transport: Sendable {
             }
             avoid(node)
             attempts += 1
-            if attempts >= endpoints.count, ContinuousClock.now >= deadline {
-                if mayHaveEffect { throw Self.unknown(failure) }
-                throw refusal.map { ClientError(.unavailable, $0.description, status: $0.status) } ?? failure
-            }
-            if attempts.isMultiple(of: endpoints.count) {
+            let isOver = attempts >= endpoints.count && ContinuousClock.now >= deadline
+            if !isOver, attempts.isMultiple(of: endpoints.count) {
                 try await Task.sleep(for: delay * Double.random(in: 0.5...1))
                 delay = min(delay * 2, .milliseconds(500))
+            }
+            // After the pause, in which the process may have been suspended.
+            if isOver || request.repeatableUntil.map({ ContinuousClock.now >= $0 }) == true {
+                if mayHaveEffect { throw Self.unknown(failure) }
+                throw refusal.map { ClientError(.unavailable, $0.description, status: $0.status) } ?? failure
             }
         }
     }

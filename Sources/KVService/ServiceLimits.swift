@@ -38,6 +38,12 @@ package enum ServiceLimits {
     package static let bytesInFlight = 16 << 20
     package static let requestBytes = 16 << 10
 
+    /// How long a transaction's id can be repeated. The minimum is well above the longest time for a commit.
+    package static let idSeconds: ClosedRange<Int64> = 300...(48 * 3_600)
+    /// An id that is kept no longer is still accepted when those kept for days have used up their allowance.
+    static let shortIDSeconds: Int64 = 600
+    static let minOutcomeQuotaBytes: Int64 = 1 << 20
+
     /// The keys of a range that a transaction reads, checks or deletes.
     package static let rangeKeys = 1_000
     /// The keys and values that a transaction returns.

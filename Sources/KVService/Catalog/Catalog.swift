@@ -7,9 +7,10 @@ internal import KVStore
 ///        │ 02 │ id          its measured usage
 ///        │ 03 │ id          counter: the bytes written to it
 ///        │ 04 │ id          the name of a deleted namespace whose rows remain
+///        │ 05 │ id          counter: the bytes of the outcomes written to it (level 6)
 struct Catalog: Sendable {
     enum Table: UInt8 {
-        case epoch, namespaces, usage, written, deleted
+        case epoch, namespaces, usage, written, deleted, outcomes
     }
 
     struct Deleted: Sendable {
@@ -50,6 +51,7 @@ struct Catalog: Sendable {
             case .namespaces: namespaces.append(try Namespace(item.entry, epoch: epoch))
             case .usage: usage[id] = try NamespaceUsage(item.entry)
             case .written: usage[id, default: NamespaceUsage()].written = item.entry.sum ?? 0
+            case .outcomes: usage[id, default: NamespaceUsage()].outcomes.written = item.entry.sum ?? 0
             case .deleted:
                 deleted.append(Deleted(id: id, name: try Row(item.entry, count: 0).text, deletedAt: item.entry.version))
             case nil: break

@@ -9,16 +9,21 @@ extension NamespaceService {
 
     /// Adds the bytes that this node has written to the namespaces' counters.
     package func flushUsage() async throws {
-        let pending = lastViews.map { ($0, $0.runtime.takeWrittenBytes()) }.filter { $1 > 0 }
+        let pending = lastViews.map { ($0, $0.runtime.takeWrittenBytes(), $0.runtime.takeOutcomeBytes()) }
         do {
             _ = try await database.transact { transaction in
-                for (view, bytes) in pending {
-                    try transaction.add(Int64(bytes), to: Catalog.key(.written, view.namespace.id))
+                for (view, data, outcomes) in pending {
+                    for (table, bytes) in [(Catalog.Table.written, data), (.outcomes, outcomes)] where bytes > 0 {
+                        try transaction.add(Int64(bytes), to: Catalog.key(table, view.namespace.id))
+                    }
                 }
             }
         } catch {
             guard error as? TransactionError != .unknown else { throw error }
-            for (view, bytes) in pending { view.runtime.countWritten(rows: 0, bytes: bytes) }
+            for (view, data, outcomes) in pending {
+                view.runtime.countWritten(rows: 0, bytes: data)
+                view.runtime.countOutcomes(bytes: outcomes)
+            }
             throw error
         }
     }
@@ -27,32 +32,34 @@ extension NamespaceService {
     func needsMeasuring(_ usage: NamespaceUsage, hasRequests: Bool) -> Bool {
         let age =
             Duration.milliseconds(database.estimatedNow.milliseconds) - .milliseconds(usage.measuredAt.milliseconds)
-        let hasHistory = usage.marks.first?.written != usage.written
+        let hasHistory =
+            usage.marks.first?.written != usage.written || usage.marks.first?.writtenOutcomes != usage.outcomes.written
         return hasRequests || usage.written != usage.measuredWritten || age >= options.retention / (hasHistory ? 12 : 1)
     }
 
     /// Scans a namespace, stores its usage, and removes the expired records of its transactions.
     package func measure(_ id: NamespaceID) async throws {
         let (layout, snapshot) = (NamespaceKeys(id), try await database.snapshot())
-        let stored = try await snapshot.get([Catalog.key(.usage, id), Catalog.key(.written, id)])
+        let stored = try await snapshot.get([
+            Catalog.key(.usage, id), Catalog.key(.written, id), Catalog.key(.outcomes, id),
+        ])
         var usage = NamespaceUsage()
         (usage.measuredAt, usage.measuredWritten) = (snapshot.timestamp, stored[1]?.sum ?? 0)
         usage.marks = marks(try stored[0].map { try NamespaceUsage($0) }, usage, createdAt: id.createdAt)
-        let (settledAt, oldestOutcome) = (
-            usage.marks[0].timestamp, usage.measuredAt.retreated(by: options.outcomeRetention)
-        )
+        usage.outcomes.measuredWritten = stored[2]?.sum ?? 0
+        usage.markOutcomes(of: usage)
+        if let previous = stored[0] { usage.markOutcomes(of: try NamespaceUsage(previous)) }
+        let level = database.level
         try await snapshot.scanPages(layout.all, limit: Self.scanEntries) { page in
             try Task.checkCancellation()
             var expired: [EntryPage.Entry] = []
             for item in page {
                 let table = layout.table(of: item.key)
-                if table == .transactions, item.entry.version < oldestOutcome { expired.append(item) }
-                let bytes = item.key.count - NamespaceKeys.headerBytes + item.entry.valueBytes + NamespaceUsage.rowBytes
-                usage.liveBytes += Int64(bytes)
-                if item.entry.version <= settledAt { usage.settledBytes += Int64(bytes) }
-                if table == .data { usage.keys += 1 }
-                if table == .leases { usage.leases += 1 }
-                if table == .locks { usage.lockRequests += 1 }
+                if table == .transactions, hasExpired(outcome: item.entry, at: snapshot.timestamp) {
+                    expired.append(item)
+                } else {
+                    usage.count(item, of: table, level: level)
+                }
             }
             try await deleteUnchanged(expired)
             return true
@@ -60,8 +67,14 @@ extension NamespaceService {
         _ = try await database.transact { transaction in
             transaction.check(Catalog.key(.deleted, id), .isAbsent)
             transaction.check(Catalog.key(.usage, id), stored[0].map { .hasVersion($0.version) } ?? .isAbsent)
-            transaction.put(usage.encoded, at: Catalog.key(.usage, id))
+            transaction.put(usage.encoded(at: level), at: Catalog.key(.usage, id))
+            transaction.allowDiskReserve()
         }
+    }
+
+    private func hasExpired(outcome: StoredEntry, at now: Timestamp) -> Bool {
+        let asked = TransactionRecord.keptSeconds(of: outcome).map { Duration.seconds($0) }
+        return outcome.version < now.retreated(by: min(asked ?? options.outcomeRetention, options.outcomeRetention))
     }
 
     /// Keeps about a dozen marks for the retained history, and the last one before it.
@@ -92,7 +105,7 @@ extension NamespaceService {
         }
         guard deleted.deletedAt.advanced(by: Self.purgeDelay) <= snapshot.timestamp else { return }
         _ = try await database.transact { transaction in
-            for table in [Catalog.Table.usage, .written, .deleted] {
+            for table in [Catalog.Table.usage, .written, .outcomes, .deleted] {
                 transaction.delete(Catalog.key(table, deleted.id))
             }
         }
@@ -106,6 +119,7 @@ extension NamespaceService {
                     transaction.check(record.key, .hasVersion(record.entry.version))
                     transaction.delete(record.key)
                 }
+                transaction.allowDiskReserve()
             }
         }
     }

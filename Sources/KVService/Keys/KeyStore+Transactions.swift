@@ -13,11 +13,11 @@ extension KeyStore {
         // Many small writes cost as much as a large one.
         return try await admitted(bytes: request.bytes + 256 * plan.rows) {
             guard let identity = request.identity, identity.mayBeRetried else {
-                if request.addsData { try view?.checkSpace() }
+                try checkSpace(for: request)
                 return try await commit(plan, reserve)
             }
             do {
-                if request.addsData { try view?.checkSpace() }
+                try checkSpace(for: request)
             } catch {
                 // The transaction may be the one that has used up the space.
                 guard let result = try await replay(plan, identity, reserve) else { throw error }
@@ -59,6 +59,7 @@ extension KeyStore {
                     return reads
                 }
                 view?.runtime.countWritten(rows: plan.rows, bytes: plan.request.bytes)
+                if let identity = plan.request.identity { countOutcome(nil, of: identity) }
                 return TransactionResult(timestamp: committed.timestamp, reads: committed.value)
             } catch let error as TransactionError {
                 guard mayPrune, let view, let lease = view.fullLease(in: error) else { throw plan.mapped(error) }
@@ -70,15 +71,44 @@ extension KeyStore {
 
     /// Returns false if the id has an outcome already.
     private func record(_ rejection: ServiceError, _ identity: TransactionRequest.Identity) async throws -> Bool {
-        let record = TransactionRecord(rejection: rejection, digest: identity.digest).encoded
+        let record = TransactionRecord(rejection: rejection, of: identity, level: database.level).encoded
         do {
             _ = try await database.transact { try $0.insert(record, at: recordKey(of: identity.id)) }
-            view?.runtime.countWritten(rows: 1, bytes: record.count)
+            countOutcome(rejection, of: identity)
             return true
         } catch TransactionError.refused {
             return false
         } catch {
             throw TransactionError.unknown
+        }
+    }
+
+    private func checkSpace(for request: TransactionRequest) throws {
+        guard let view else { return }
+        if request.addsData { try view.checkSpace() }
+        guard let identity = request.identity else { return }
+        // Deletions and short-lived ids are the ways out, so they have a reserve.
+        let onlyDeletes = request.hasWrites && !request.addsData
+        let mayUseReserve = onlyDeletes || identity.keptSeconds ?? .max <= ServiceLimits.shortIDSeconds
+        let (used, quota) = (view.namespace.usage.outcomeBytes, view.namespace.outcomeQuotaBytes)
+        guard used >= (mayUseReserve ? 2 * quota : quota) else { return }
+        throw ServiceError(
+            .quotaExceeded,
+            """
+            The outcomes of transactions use \(used) of their \(quota) bytes. Each is kept for 48 hours, unless it asks \
+            for less. Send idSeconds=\(ServiceLimits.shortIDSeconds), use PUT and DELETE, or raise quotaBytes.
+            """
+        )
+    }
+
+    private func countOutcome(_ rejection: ServiceError?, of identity: TransactionRequest.Identity) {
+        guard let runtime = view?.runtime else { return }
+        let record = TransactionRecord(rejection: rejection, of: identity, level: database.level)
+        let bytes = recordKey(of: identity.id).count - NamespaceKeys.headerBytes + record.encoded.count
+        if database.level >= .outcomeQuotas {
+            runtime.countOutcomes(bytes: bytes + NamespaceUsage.rowBytes)
+        } else {
+            runtime.countWritten(rows: 1, bytes: bytes)
         }
     }
 

@@ -30,14 +30,15 @@ struct TransactionPlan {
         for case .seconds(let seconds) in request.writes.map(\.lifetime) {
             try seconds.check("ttlSeconds", in: ServiceLimits.keySeconds)
         }
+        try request.identity?.keptSeconds?.check("idSeconds", in: ServiceLimits.idSeconds)
         if request.hasRanges, store.database.level < .namespaces { throw ServiceError.upgradeNotFinished }
         let isPlain = request.lockChecks.isEmpty && request.writes.allSatisfy { $0.lifetime == .permanent }
         precondition(isPlain || store.view != nil, "only a namespace has leases and locks")
     }
 
-    /// About how many rows a commit adds.
+    /// About how many rows a commit adds, apart from its outcome.
     var rows: Int {
-        request.writes.reduce(request.identity == nil ? 0 : 3) { $0 + ($1.lifetime == .permanent ? 1 : 4) }
+        request.writes.reduce(0) { $0 + ($1.lifetime == .permanent ? 1 : 4) }
     }
 
     func run(in transaction: Transaction) async throws -> TransactionResult.Reads {
@@ -58,7 +59,7 @@ struct TransactionPlan {
         // One operation is reserved for the record.
         guard transaction.operationCount < TransactionLimits.operations else { throw Self.tooManyOperations }
         if let identity = request.identity {
-            let record = TransactionRecord(rejection: nil, digest: identity.digest)
+            let record = TransactionRecord(rejection: nil, of: identity, level: transaction.level)
             try transaction.insert(record.encoded, at: store.recordKey(of: identity.id))
         }
         return found

@@ -9,6 +9,8 @@ package struct TransactionRequest: Sendable {
         package let digest: [UInt8]
         /// False if the server chose the id, only so that an unknown outcome can be looked up.
         package let mayBeRetried: Bool
+        /// How long the outcome is kept at least. Nil for the longest time.
+        package var keptSeconds: Int64?
 
         package init(id: String, digest: [UInt8], mayBeRetried: Bool = true) {
             self.id = id

@@ -61,8 +61,9 @@ final class SharedRuntime: Sendable {
 final class NamespaceRuntime: Sendable {
     private struct State {
         var load = NamespaceLoad()
-        /// Not yet added to the stored counter.
+        /// Not yet added to the stored counters.
         var writtenBytes = 0
+        var outcomeBytes = 0
         /// The earliest start of the next request while the node throttles applications.
         var nextTurn = MonotonicTime.zero
         var turns = 0
@@ -106,6 +107,10 @@ final class NamespaceRuntime: Sendable {
     func count(_ body: (inout NamespaceLoad) -> Void) { state.withLock { body(&$0.load) } }
 
     func setLeaseCount(_ count: Int) { state.withLock { $0.load.leases = count } }
+
+    func countOutcomes(bytes: Int) { state.withLock { $0.outcomeBytes += bytes } }
+
+    func takeOutcomeBytes() -> Int { state.withLock { state in exchange(&state.outcomeBytes, with: 0) } }
 
     func countWritten(rows: Int, bytes: Int) {
         state.withLock { $0.writtenBytes += bytes + rows * NamespaceUsage.rowBytes }

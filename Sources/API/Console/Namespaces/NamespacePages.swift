@@ -32,6 +32,9 @@ struct NamespacePages: PageGroup {
         let percent: Int64
         let isOverQuota: Bool
         let liveBytes: String
+        let historyBytes: String
+        let outcomeBytes: String
+        let outcomeQuota: String
         let keys: String
         let leases: String
         let lockRequests: String
@@ -46,6 +49,9 @@ struct NamespacePages: PageGroup {
             percent = usage.bytes * 100 / namespace.quotaBytes
             isOverQuota = namespace.isOverQuota
             liveBytes = ByteText.size(usage.liveBytes)
+            historyBytes = ByteText.size(usage.historyBytes)
+            outcomeBytes = ByteText.size(usage.outcomeBytes)
+            outcomeQuota = ByteText.size(namespace.outcomeQuotaBytes)
             keys = MoneyText.grouped(usage.keys.magnitude)
             leases = MoneyText.grouped(usage.leases.magnitude)
             lockRequests = MoneyText.grouped(usage.lockRequests.magnitude)

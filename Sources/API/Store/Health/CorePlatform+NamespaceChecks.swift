@@ -28,6 +28,12 @@ extension CorePlatform {
                 + ": delete keys, or raise its quota at /console/namespaces/\(name)"
             checks.append(SetupCheck("namespace-quota", .warning, detail))
         }
+        if namespace.usage.outcomeBytes >= namespace.outcomeQuotaBytes * nearQuotaPercent / 100 {
+            let detail =
+                "the outcomes of transactions in namespace \(name) use \(namespace.usage.outcomeBytes) of their "
+                + "\(namespace.outcomeQuotaBytes) bytes: send idSeconds, or raise its quota at /console/namespaces/\(name)"
+            checks.append(SetupCheck("namespace-quota", .warning, detail))
+        }
         if let end = namespace.waitsUntil {
             let detail =
                 "namespace \(name) grants no lease or lock until \(end.instant), after a restore or recovery: "

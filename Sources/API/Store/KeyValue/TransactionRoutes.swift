@@ -54,12 +54,14 @@ struct TransactionEndpoint: Sendable {
     func commit(
         _ http: Request,
         hasLeases: Bool,
+        idSeconds: Int64? = nil,
         authorize: (TransactionRequest) throws -> Void
     ) async throws -> Response {
         let held = try await bodies.read(http, limitBytes: store.maxBodyBytes)
         defer { withExtendedLifetime(held.reservation) {} }
         let body = try TransactionBody(http, held.buffer, hasLeases: hasLeases, maxValueBytes: store.maxValueBytes)
-        let request = body.request
+        var request = body.request
+        request.identity?.keptSeconds = idSeconds
         try authorize(request)
         // Nothing may fail after the commit: a 503 would make the client repeat a transaction that has taken effect.
         var reservation: MemoryBudget.Reservation?

@@ -23,6 +23,15 @@ extension NamespaceRoutes {
             ),
             .init(name: "lease", schema: KeySchemas.number, about: "Deletes the key when this lease ends."),
         ]
+        var transact = KeyValueOperations.transact(transactions, hasLeases: true)
+        // Not a member of the body, which a node of the previous release would refuse.
+        transact.query = [
+            .init(
+                name: "idSeconds",
+                schema: .integer(ServiceLimits.idSeconds),
+                about: "How long the outcome is kept. By default 48 hours."
+            )
+        ]
         let ofWrites = ProblemKind.of(.quotaExceeded, .leaseNotFound, .limitExceeded)
         let ofTransactions = ofWrites + ProblemKind.of(.staleToken)
         return [
@@ -31,12 +40,7 @@ extension NamespaceRoutes {
             scoped(route(KeyValueOperations.value(keys), value), .read),
             scoped(route(put, self.put), .write, problems: ofWrites),
             scoped(route(KeyValueOperations.delete(keys), delete), .write),
-            scoped(
-                route(KeyValueOperations.transact(transactions, hasLeases: true), commit),
-                .read,
-                .write,
-                problems: ofTransactions
-            ),
+            scoped(route(transact, commit), .read, .write, problems: ofTransactions),
             scoped(route(KeyValueOperations.outcome(transactions), outcome), .read, .write, problems: ofTransactions),
         ]
     }
@@ -131,7 +135,8 @@ extension NamespaceRoutes {
     }
 
     private func commit(_ request: Request, _ context: APIContext, _ view: NamespaceView) async throws -> Response {
-        try await endpoint(view).commit(request, hasLeases: true) { transaction in
+        let idSeconds = try Query(of: request).seconds("idSeconds", in: ServiceLimits.idSeconds)
+        return try await endpoint(view).commit(request, hasLeases: true, idSeconds: idSeconds) { transaction in
             guard let scopes = context.caller?.key?.scopes else { return }
             // A failed check of a range names a key.
             let reads = transaction.hasReads || !transaction.rangeChecks.isEmpty
@@ -161,10 +166,9 @@ extension NamespaceRoutes {
     }
 
     private func lifetime(_ query: Query) throws(Problem) -> KeyLifetime {
-        let range = Int(ServiceLimits.keySeconds.lowerBound)...Int(ServiceLimits.keySeconds.upperBound)
-        switch (try query.int("ttlSeconds", in: range), try query.number("lease")) {
+        switch (try query.seconds("ttlSeconds", in: ServiceLimits.keySeconds), try query.number("lease")) {
         case (nil, nil): return .permanent
-        case (let seconds?, nil): return .seconds(Int64(seconds))
+        case (let seconds?, nil): return .seconds(seconds)
         case (nil, let lease?): return .lease(LeaseID(rawValue: lease))
         case (.some, .some): throw .invalid(parameter: "ttlSeconds", "must not be given together with lease")
         }
@@ -172,6 +176,10 @@ extension NamespaceRoutes {
 }
 
 extension Query {
+    fileprivate func seconds(_ name: String, in range: ClosedRange<Int64>) throws(Problem) -> Int64? {
+        try int(name, in: Int(range.lowerBound)...Int(range.upperBound)).map(Int64.init)
+    }
+
     /// Returns a token or the id of a lease.
     func number(_ name: String) throws(Problem) -> UInt64? {
         guard let text = try text(name) else { return nil }

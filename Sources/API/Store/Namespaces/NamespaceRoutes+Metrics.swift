@@ -15,6 +15,12 @@ extension NamespaceRoutes {
                 samples: samples { namespace, _ in namespace.usage.bytes }
             ),
             MetricFamily(
+                "gala_namespace_outcome_bytes",
+                .gauge,
+                help: "Bytes of the outcomes of a namespace's transactions. They have a second quota of the same size.",
+                samples: samples { namespace, _ in namespace.usage.outcomeBytes }
+            ),
+            MetricFamily(
                 "gala_namespace_quota_bytes",
                 .gauge,
                 help: "A namespace's quota.",

@@ -39,7 +39,7 @@ struct WriteConditions: ParsableArguments {
     var headers: [(String, String)] { ifVersion.map { [("If-Match", "\"\($0)\"")] } ?? [] }
 
     func transaction(on key: ByteString) throws -> Transaction {
-        var transaction = Transaction()
+        var transaction = Transaction.forOneCall()
         guard let ifVersion else { return transaction }
         guard let version = Timestamp(ifVersion) else { throw Failure.usage("--if-version must be a version number") }
         transaction.check(key, version: version)

@@ -6,6 +6,11 @@ struct NamespaceRow: TableRow {
     struct Usage: Codable {
         let bytes: Int64
         let liveBytes: Int64
+        let keyBytes: Int64?
+        let leaseBytes: Int64?
+        let lockBytes: Int64?
+        let historyBytes: Int64?
+        let outcomeBytes: Int64?
         let keys: Int64
         let leases: Int64
         let lockRequests: Int64
@@ -17,6 +22,7 @@ struct NamespaceRow: TableRow {
     let id: String
     let name: String
     let quotaBytes: Int64
+    let outcomeQuotaBytes: Int64?
     let maxLeaseSeconds: Int64
     let keyMetadata: Bool?
     let createdAt: String
