@@ -6,7 +6,8 @@ import Testing
 @testable import KVService
 
 @Suite struct ShareTests {
-    private let (first, second) = (NamespaceID(1), NamespaceID(2))
+    private let first = NamespaceID(1)
+    private let second = NamespaceID(2)
 
     private func takeAll(of pool: SharedPool, for owner: NamespaceID) -> [Share] {
         Array(AnyIterator { pool.take(1, for: owner) })
