@@ -189,7 +189,10 @@ let api: [Target] = [
             .hummingbird("Core"), .hummingbird("TLS"), .nioExtras("HTTPTypesHTTP1"), .nioSSL,
         ]
     ),
-    .module("EtcdGateway", ["APIStore", .nioExtras("Extras"), .nioExtras("HTTPTypesHTTP1"), .nioSSL]),
+    .module(
+        "EtcdGateway",
+        ["APIStore", "GalaCertificates", .nioExtras("Extras"), .nioExtras("HTTPTypesHTTP1"), .nioSSL]
+    ),
     .plugin(name: "EmbedPageFiles", capability: .buildTool(), exclude: ["embed.sh"]),
 ]
 

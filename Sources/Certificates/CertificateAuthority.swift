@@ -41,16 +41,26 @@ public struct CertificateAuthority: Sendable {
         now: Date = Date()
     ) throws(CertificateError) -> CertificateAuthority {
         try PrivateFile.createDirectory(directory)
-        let (certificateFile, keyFile) = ("\(directory)/ca.pem", "\(directory)/ca.key")
+        return try create(at: "\(directory)/ca", named: "Gala cluster authority", lifetimes, now)
+    }
+
+    /// - Parameter path: That of both files, without the extension.
+    static func create(
+        at path: String,
+        named commonName: String,
+        _ lifetimes: Lifetimes,
+        _ now: Date
+    ) throws(CertificateError) -> CertificateAuthority {
+        let (certificateFile, keyFile) = ("\(path).pem", "\(path).key")
         switch (PrivateFile.exists(certificateFile), PrivateFile.exists(keyFile)) {
-        case (true, true): return try open(in: directory)
+        case (true, true): return try open(at: path)
         case (true, false): throw .incomplete(keyFile)
         case (false, true): throw .incomplete(certificateFile)
         case (false, false): break
         }
         let key = Certificate.PrivateKey(P256.Signing.PrivateKey())
         let certificate = try wrappingErrors(certificateFile) {
-            let name = try DistinguishedName { CommonName("Gala cluster authority") }
+            let name = try DistinguishedName { CommonName(commonName) }
             return try Certificate(
                 version: .v3,
                 serialNumber: Certificate.SerialNumber(),
@@ -73,7 +83,11 @@ public struct CertificateAuthority: Sendable {
 
     /// Opens the authority in a directory.
     public static func open(in directory: String) throws(CertificateError) -> CertificateAuthority {
-        let (certificateFile, keyFile) = ("\(directory)/ca.pem", "\(directory)/ca.key")
+        try open(at: "\(directory)/ca")
+    }
+
+    static func open(at path: String) throws(CertificateError) -> CertificateAuthority {
+        let (certificateFile, keyFile) = ("\(path).pem", "\(path).key")
         let certificateText = try PrivateFile.readText(certificateFile)
         let keyText = try PrivateFile.readText(keyFile)
         let certificate = try wrappingErrors(certificateFile) { try Certificate(pemEncoded: certificateText) }
@@ -96,51 +110,71 @@ public struct CertificateAuthority: Sendable {
         lifetimes: Lifetimes = Lifetimes(),
         now: Date = Date()
     ) throws(CertificateError) -> NodeCertificateFiles {
+        let subject = Subject(
+            name: NodeCertificate.name(of: node),
+            alternativeNames: NodeCertificate.names(node, hosts: hosts),
+            usages: [.serverAuth, .clientAuth]
+        )
+        return try issue(subject, in: directory, lifetimes, now)
+    }
+
+    struct Subject {
+        /// The common name, which also names the files.
+        let name: String
+        var alternativeNames: [GeneralName] = []
+        let usages: [ExtendedKeyUsage.Usage]
+    }
+
+    func issue(
+        _ subject: Subject,
+        in directory: String,
+        _ lifetimes: Lifetimes,
+        _ now: Date
+    ) throws(CertificateError) -> NodeCertificateFiles {
         try PrivateFile.createDirectory(directory)
-        let name = NodeCertificate.name(of: node)
         let files = NodeCertificateFiles(
-            certificate: "\(directory)/\(name).pem",
-            key: "\(directory)/\(name).key",
+            certificate: "\(directory)/\(subject.name).pem",
+            key: "\(directory)/\(subject.name).key",
             authority: certificateFile
         )
-        let names = NodeCertificate.names(node, hosts: hosts)
-        if isValid(files, names: names, until: now + Double(lifetimes.renewalDays) * Self.day) { return files }
-        let nodeKey = Certificate.PrivateKey(P256.Signing.PrivateKey())
+        if isValid(files, for: subject, until: now + Double(lifetimes.renewalDays) * Self.day) { return files }
+        let subjectKey = Certificate.PrivateKey(P256.Signing.PrivateKey())
         let issued = try Self.wrappingErrors(files.certificate) {
             try Certificate(
                 version: .v3,
                 serialNumber: Certificate.SerialNumber(),
-                publicKey: nodeKey.publicKey,
+                publicKey: subjectKey.publicKey,
                 notValidBefore: now - Self.margin,
                 notValidAfter: min(now + Double(lifetimes.nodeDays) * Self.day, certificate.notValidAfter),
                 issuer: certificate.subject,
-                subject: try DistinguishedName { CommonName(name) },
+                subject: try DistinguishedName { CommonName(subject.name) },
                 extensions: Certificate.Extensions {
                     Critical(BasicConstraints.notCertificateAuthority)
                     Critical(KeyUsage(digitalSignature: true))
-                    try ExtendedKeyUsage([.serverAuth, .clientAuth])
-                    SubjectAlternativeNames(names)
+                    try ExtendedKeyUsage(subject.usages)
+                    if !subject.alternativeNames.isEmpty { SubjectAlternativeNames(subject.alternativeNames) }
                 },
                 issuerPrivateKey: key
             )
         }
         // Write the key first: a key without its certificate is replaced next time, but a certificate without its key
         // would look complete.
-        try PrivateFile.write(try Self.pem(of: nodeKey, files.key), to: files.key)
+        try PrivateFile.write(try Self.pem(of: subjectKey, files.key), to: files.key)
         try PrivateFile.write(try Self.pem(of: issued, files.certificate), to: files.certificate)
         return files
     }
 
-    /// Returns whether the files hold a matching key and certificate from this authority, for `names`, valid past
+    /// Returns whether the files hold a matching key and certificate from this authority, for `subject`, valid past
     /// `date`.
-    private func isValid(_ files: NodeCertificateFiles, names: [GeneralName], until date: Date) -> Bool {
+    private func isValid(_ files: NodeCertificateFiles, for subject: Subject, until date: Date) -> Bool {
         guard let certificateText = try? PrivateFile.readText(files.certificate),
             let keyText = try? PrivateFile.readText(files.key),
             let found = try? Certificate(pemEncoded: certificateText),
-            let foundKey = try? Certificate.PrivateKey(pemEncoded: keyText),
-            let foundNames = try? found.extensions.subjectAlternativeNames
+            let foundKey = try? Certificate.PrivateKey(pemEncoded: keyText)
         else { return false }
-        return foundKey.publicKey == found.publicKey && found.notValidAfter > date && Array(foundNames) == names
+        let foundNames = (try? found.extensions.subjectAlternativeNames).map { Array($0) } ?? []
+        return foundKey.publicKey == found.publicKey && found.notValidAfter > date
+            && found.commonNames == [subject.name] && foundNames == subject.alternativeNames
             && certificate.publicKey.isValidSignature(found.signature, for: found)
     }
 

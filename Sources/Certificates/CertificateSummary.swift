@@ -36,9 +36,7 @@ public struct CertificateSummary: Hashable, Sendable {
 
     /// Returns the earliest expiry date of the certificates in a PEM file, or nil if it has none.
     public static func end(ofFile path: String) -> Date? {
-        guard let text = try? PrivateFile.readText(path) else { return nil }
-        let documents = (try? PEMDocument.parseMultiple(pemString: text)) ?? []
-        return documents.compactMap { try? Certificate(pemDocument: $0).notValidAfter }.min()
+        Certificate.all(in: path).map(\.notValidAfter).min()
     }
 
     /// Returns all certificates in a directory, sorted by file name.
@@ -49,22 +47,28 @@ public struct CertificateSummary: Hashable, Sendable {
         lifetimes: CertificateAuthority.Lifetimes = .init(),
         now: Date = Date()
     ) throws(CertificateError) -> [CertificateSummary] {
-        let text = try PrivateFile.readText("\(directory)/ca.pem")
-        let authority: Certificate
-        do {
-            authority = try Certificate(pemEncoded: text)
-        } catch {
-            throw .malformed("\(directory)/ca.pem", "\(error)")
-        }
+        let nodeFile = "\(directory)/ca.pem"
+        let clients = Certificate.all(in: "\(directory)/\(ClientAuthority.fileName).pem").first
+        let nodes = clients != nil && !PrivateFile.exists(nodeFile) ? nil : try authority(in: nodeFile)
         return PrivateFile.names(in: directory).filter { $0.hasSuffix(".pem") }.map { file in
-            CertificateSummary(directory, file, authority: authority, lifetimes: lifetimes, now: now)
+            let authority = ClientAuthority.owns(file: file) ? clients : nodes
+            return CertificateSummary(directory, file, authority: authority, lifetimes: lifetimes, now: now)
+        }
+    }
+
+    private static func authority(in file: String) throws(CertificateError) -> Certificate {
+        let text = try PrivateFile.readText(file)
+        do {
+            return try Certificate(pemEncoded: text)
+        } catch {
+            throw .malformed(file, "\(error)")
         }
     }
 
     private init(
         _ directory: String,
         _ file: String,
-        authority: Certificate,
+        authority: Certificate?,
         lifetimes: CertificateAuthority.Lifetimes,
         now: Date
     ) {
@@ -78,7 +82,7 @@ public struct CertificateSummary: Hashable, Sendable {
         names = Self.names(certificate)
         notAfter = certificate.notValidAfter
         let renewal = now + Double(lifetimes.renewalDays) * 86_400
-        if !authority.publicKey.isValidSignature(certificate.signature, for: certificate) {
+        if authority?.publicKey.isValidSignature(certificate.signature, for: certificate) != true {
             state = .foreign
         } else if certificate.notValidAfter <= now {
             state = .expired
@@ -92,12 +96,7 @@ public struct CertificateSummary: Hashable, Sendable {
     }
 
     private static func names(_ certificate: Certificate) -> [String] {
-        var names: [String] = []
-        for part in certificate.subject {
-            for attribute in part where attribute.type == .RDNAttributeType.commonName {
-                names.append("\(attribute.value)")
-            }
-        }
+        var names = certificate.commonNames
         guard let alternatives = try? certificate.extensions.subjectAlternativeNames else { return names }
         for alternative in alternatives {
             switch alternative {
@@ -110,7 +109,7 @@ public struct CertificateSummary: Hashable, Sendable {
     }
 
     /// Returns whether the matching key is next to the certificate. The CA key may be stored elsewhere.
-    private static func hasKey(_ path: String, _ certificate: Certificate, _ authority: Certificate) -> Bool {
+    private static func hasKey(_ path: String, _ certificate: Certificate, _ authority: Certificate?) -> Bool {
         if certificate == authority { return true }
         guard let text = try? PrivateFile.readText(path.dropLast(4) + ".key"),
             let key = try? Certificate.PrivateKey(pemEncoded: text)

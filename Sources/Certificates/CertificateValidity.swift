@@ -1,5 +1,4 @@
 package import FoundationEssentials
-internal import SwiftASN1
 internal import X509
 
 /// The period in which the certificates of a PEM file can be used.
@@ -9,7 +8,7 @@ package struct CertificateValidity: Hashable, Sendable {
 
     /// A chain is valid while all its certificates are. Nil if the file has none.
     package init?(chainFile: String) {
-        let chain = Self.certificates(in: chainFile)
+        let chain = Certificate.all(in: chainFile)
         guard let start = chain.map(\.notValidBefore).max(), let end = chain.map(\.notValidAfter).min() else {
             return nil
         }
@@ -21,9 +20,9 @@ package struct CertificateValidity: Hashable, Sendable {
     /// - Parameter chainFile: If given, only the authorities that have signed a certificate in it count, and the result
     ///   is nil if there is none.
     package init?(authorityFile: String, signing chainFile: String? = nil) {
-        var authorities = Self.certificates(in: authorityFile)
+        var authorities = Certificate.all(in: authorityFile)
         if let chainFile {
-            let chain = Self.certificates(in: chainFile)
+            let chain = Certificate.all(in: chainFile)
             authorities.removeAll { authority in
                 !chain.contains { authority.publicKey.isValidSignature($0.signature, for: $0) }
             }
@@ -31,11 +30,5 @@ package struct CertificateValidity: Hashable, Sendable {
         guard let start = authorities.map(\.notValidBefore).min(), let end = authorities.map(\.notValidAfter).max()
         else { return nil }
         (self.start, self.end) = (start, end)
-    }
-
-    private static func certificates(in path: String) -> [Certificate] {
-        guard let text = try? PrivateFile.readText(path) else { return [] }
-        let documents = (try? PEMDocument.parseMultiple(pemString: text)) ?? []
-        return documents.compactMap { try? Certificate(pemDocument: $0) }
     }
 }

@@ -133,6 +133,11 @@ package struct APIKeys: Sendable {
         return key.digest.equalsInConstantTime(digest(of: secret)) ? key : nil
     }
 
+    /// Returns a key whose holder has proved it in another way than by its secret. It may have expired.
+    package func key(certified id: APIKeyID) async throws -> APIKey? {
+        try await services.database.snapshot().apiKey(id)
+    }
+
     /// Whether a key can be used, apart from its expiry.
     package enum Standing: Sendable {
         case valid, revoked

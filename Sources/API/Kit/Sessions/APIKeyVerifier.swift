@@ -14,8 +14,11 @@ final class APIKeyVerifier: Sendable {
     private static let recheckSeconds: Int64 = 300
     private static let rejectionSeconds: Int64 = 60
     private static let maxRejections = 10_000
+    private static let maxCertified = 10_000
 
     let verified = VerifiedTokens()
+    /// The keys of client certificates. They are not in ``verified``, where a bearer token could find them.
+    private let certified = NIOLockedValueBox<[APIKeyID: Caller]>([:])
     private let keys: APIKeys
     private let revocations: RevocationFollower
     private let failures: RateLimiter
@@ -40,6 +43,32 @@ final class APIKeyVerifier: Sendable {
         // An expired key stays in the cache, so that it is refused without a read.
         var caller = verified.known(text, now: .min)?.caller
         if caller == nil { caller = try await lookUp(text, address, now) }
+        return try await check(caller, text, now)
+    }
+
+    /// - Throws: 401, 403 if the creator has lost their rights, or a store error.
+    func caller(certified id: APIKeyID, now: Int64) async throws -> Caller {
+        // No secret has this form, so the two kinds of rejections do not affect each other.
+        let text = "\(id)"
+        var caller = certified.withLockedValue { $0[id] }
+        if caller == nil, !isRejected(text, now) {
+            caller = try await keys.key(certified: id).map(remember)
+            if caller == nil { reject(text, now) }
+        }
+        return try await check(caller, text, now)
+    }
+
+    private func remember(certified key: APIKey) -> Caller {
+        certified.withLockedValue { callers in
+            if callers.count >= Self.maxCertified { callers = [:] }
+            let caller = callers[key.id] ?? Caller(key)
+            callers[key.id] = caller
+            return caller
+        }
+    }
+
+    /// Returns the caller if their key is still valid. `text` identifies the credential among the rejections.
+    private func check(_ caller: Caller?, _ text: String, _ now: Int64) async throws -> Caller {
         guard let caller, let key = caller.key else { throw Problem.invalidKey }
         if holds(key, now: now) { return caller }
         guard now < key.expires, verdict(on: key) != .revoked, !isRejected(text, now) else { throw Problem.invalidKey }

@@ -5,7 +5,20 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import KVStore
 
+/// The API key that a verified client certificate names.
+package struct CertifiedKey: Hashable, Sendable {
+    let id: UInt64
+
+    package init(id: UInt64) { self.id = id }
+}
+
 extension Authentication {
+    /// - Throws: 401, 403, or a store error.
+    package func caller(certified key: CertifiedKey) async throws -> Caller {
+        guard let keys else { throw Problem.invalidKey }
+        return try await keys.caller(certified: APIKeyID(key.id), now: tokens.now())
+    }
+
     /// Returns the caller of an API key that does not arrive as a bearer token.
     ///
     /// - Throws: 401, 403, 429, or a store error.
