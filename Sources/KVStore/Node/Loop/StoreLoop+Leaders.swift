@@ -62,7 +62,8 @@ extension StoreLoop {
 
     func announceLeaderships() {
         // In a smaller cluster, only a node that joins or leaves lacks replicas, and it gets no requests.
-        guard let topology, peers.count >= topology.replicationFactor || store.isAnyDiskShort else { return }
+        let hasOutsiders = topology.map { peers.count >= $0.replicationFactor } ?? false
+        guard hasOutsiders || store.isAnyDiskShort else { return }
         var due: [(leadership: Leadership, members: [NodeID])] = []
         for partition in store.awake.ids {
             guard let leadership = ownLeadership(of: partition) else { continue }
