@@ -58,7 +58,10 @@ struct FuzzRequests: FuzzTarget {
         )
         var (history, reversed) = (changes, ScanLimit(entries: 10, bytes: 1_000))
         (history.includesEveryWrite, reversed.isReversed) = (true, true)
+        var bounds = history
+        bounds.findsBounds = true
         return [
+            .changes(bounds),
             .timestamps(count: 3, clock: 1_000, hasTime: true, term: Term(4)),
             .read(keys: [[1], [2, 3]], at: Timestamp(8), attempt: id), .read(keys: [], at: nil, attempt: nil),
             .scan(KeyRange([1], [9]), at: Timestamp(8), limit: ScanLimit(entries: 10, bytes: 1_000)),
@@ -77,7 +80,10 @@ struct FuzzRequests: FuzzTarget {
         let value = StoredEntry(.bytes([1, 2]), version: Timestamp(4))
         let counter = StoredEntry(.counter(-3), version: Timestamp(5))
         let page = EntryPage(entries: [.init(key: [1], entry: value), .init(key: [2], entry: counter)], next: [3])
+        var bounds = CommitBounds(last: Timestamp(4), unchangedThrough: Timestamp(9), safePoint: Timestamp(2))
+        bounds.keys = [[1], [2, 3]]
         return [
+            .bounds(bounds),
             .timestamps(first: Timestamp(7)), .entries([value, nil, counter]), .page(page), .outcome(.done),
             .entries([value.truncated(to: 1)]), .page(page.projected(by: .counting)),
             .expired, .moved(to: NodeID(2), mayHappen: true), .moved(to: nil, mayHappen: false), .died(key: [1]),

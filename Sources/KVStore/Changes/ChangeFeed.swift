@@ -25,20 +25,32 @@ struct ChangeFeed {
         let range: KeyRange
         var usedTick: Int
         var recent: RecentChanges?
-        /// The result of a scan that found too many writes: the earliest of them, for followers that catch up.
-        var past: (floor: Timestamp, list: ChangeList)?
+        /// The results of scans that found too many writes: the earliest of them, for followers that catch up. Followers
+        /// at different cursors need one each. The least recently used is first.
+        var pasts: [Past] = []
         /// The scan in progress.
         var scan: Scan?
         var requests: [PendingRequest] = []
         var watchers: [Watcher] = []
 
-        func list(after: Timestamp, through: Timestamp) -> ChangeList? {
+        mutating func list(after: Timestamp, through: Timestamp) -> ChangeList? {
             if let list = recent?.list(after: after, through: through) { return list }
-            guard let past, after >= past.floor, after < past.list.through else { return nil }
+            guard let index = pasts.lastIndex(where: { $0.floor <= after && after < $0.list.through }) else {
+                return nil
+            }
+            var past = pasts.remove(at: index)
+            past.usedTick = usedTick
+            pasts.append(past)
             return past.list.part(after: after, through: through)
         }
 
-        var bytes: Int { 256 + (recent?.bytes ?? 0) + (past?.list.writes.count ?? 0) * 128 }
+        var bytes: Int { pasts.reduce(256 + (recent?.bytes ?? 0)) { $0 + $1.list.writes.count * 128 } }
+    }
+
+    private struct Past {
+        let floor: Timestamp
+        let list: ChangeList
+        var usedTick: Int
     }
 
     private struct Scan {
@@ -65,6 +77,7 @@ struct ChangeFeed {
 
     /// A range without requests is dropped after this many ticks.
     private static var idleTicks: Int { 6_000 }
+    private static var maxPasts: Int { 8 }
 
     /// True if no range has followers.
     var isIdle: Bool { followed.isEmpty }
@@ -104,10 +117,12 @@ struct ChangeFeed {
             var recent = RecentChanges(Array(list.writes), floor: scan.after)
             recent.add(scan.newWrites.sorted())
             followed[index].recent = recent
-            followed[index].past = nil
+            followed[index].pasts.removeAll { $0.floor >= scan.after }
         } else {
             // Commits after `settled` may not have been applied when the scan started.
-            followed[index].past = (scan.after, list.part(after: scan.after, through: scan.settled))
+            let settled = list.part(after: scan.after, through: scan.settled)
+            let past = Past(floor: scan.after, list: settled, usedTick: followed[index].usedTick)
+            followed[index].pasts = followed[index].pasts.suffix(Self.maxPasts - 1) + [past]
         }
         var actions: [Action] = []
         var left: [PendingRequest] = []
@@ -136,7 +151,9 @@ struct ChangeFeed {
         let refused = followed[index].requests.filter { $0.after < safePoint }.map { Action.refuse($0.number) }
         if !refused.isEmpty { followed[index].requests.removeAll { $0.after < safePoint } }
         let requests = followed[index].requests
-        guard let after = requests.map(\.after).min(), let settled = requests.map(\.through).max() else {
+        // One scan from the earliest cursor serves all. If scans end early, that would starve the later cursors.
+        let after = followed[index].pasts.isEmpty ? requests.map(\.after).min() : requests.first?.after
+        guard let after, let settled = requests.map(\.through).max() else {
             return refused
         }
         followed[index].scan = Scan(after: after, settled: settled)
@@ -195,6 +212,9 @@ struct ChangeFeed {
                 return true
             }
         }
+        for index in followed.indices where !followed[index].pasts.isEmpty {
+            followed[index].pasts.removeAll { $0.usedTick + Self.idleTicks <= tick }
+        }
         followed.removeAll { range in
             range.watchers.isEmpty && range.scan == nil && range.usedTick + Self.idleTicks <= tick
         }
@@ -204,7 +224,11 @@ struct ChangeFeed {
     /// Evicts writes from the largest range. A follower that still needs them triggers a scan.
     mutating func evictSome() {
         guard let index = followed.indices.max(by: { followed[$0].bytes < followed[$1].bytes }) else { return }
-        if followed[index].past != nil { followed[index].past = nil } else { followed[index].recent?.evictOlderHalf() }
+        if followed[index].pasts.isEmpty {
+            followed[index].recent?.evictOlderHalf()
+        } else {
+            followed[index].pasts.removeFirst()
+        }
     }
 
     // MARK: Ranges

@@ -15,6 +15,9 @@ struct ChangesRequest: Hashable, Sendable {
     var from: Position?
     /// If false, a key that was written several times is reported once. Requires feature level 5.
     var includesEveryWrite = false
+    /// If true, the response is the ``CommitBounds`` around ``after``, with its keys if ``includesEveryWrite`` is set.
+    /// Requires feature level 6.
+    var findsBounds = false
 
     /// A write: a key and its commit.
     struct Position: Hashable, Comparable, Sendable {

@@ -12,7 +12,7 @@ extension StateMachine {
             let page = firstCommits(limit)
             let response = try self.page(of: page.writes, through: page.through, request)
             if response.isWhole || page.isOneCommit { return response }
-            limit = max(1, min(limit, page.writes.count) / 2)
+            limit = max(1, min(min(limit, page.writes.count) / 2, response.entries.count))
         }
     }
 
@@ -38,8 +38,8 @@ extension StateMachine {
 
     /// Returns a key's entry right after a write.
     ///
-    /// - Parameter sums: The counters as of their previous write in the page. Reading a counter's past walks all later
-    ///   additions, which must not be repeated for each of them.
+    /// - Parameter sums: The counters as of their previous write in the page. Reading a counter's past may walk all
+    ///   later additions, which must not be repeated for each of them.
     private func entry(
         after write: ChangeList.Write,
         sums: inout [HashedKey: Int64]

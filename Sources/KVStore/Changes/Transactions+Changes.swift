@@ -139,6 +139,9 @@ private final class ChangesMerger {
     var missing: [Int] {
         for index in parts.indices {
             guard let reported = parts[index].through, reported > through else { continue }
+            if parts[index].request.includesEveryWrite {
+                parts[index].entries.removeAll { [through] in $0.timestamp > through }
+            }
             if parts[index].entries.last.map({ $0.timestamp <= through }) ?? true {
                 parts[index].through = through
                 continue

@@ -10,6 +10,7 @@ extension Transactions {
         guard machine.facts.owns(request.range) else {
             return reply(.outcome(.wrongPartition(epoch: machine.facts.epoch)))
         }
+        if request.findsBounds { return reply(bounds(for: request, own, machine)) }
         // The list of writes may still be in memory, but their values are gone.
         if request.includesEveryWrite, request.after < machine.facts.safePoint { return reply(.tooOld) }
         takeWrites(own, machine)
@@ -98,7 +99,7 @@ extension Transactions {
         } catch {
             return scanFailed(range, error, own)
         }
-        if scan?.readsEngine == true { counts.changeScans += 1 }
+        if scan?.readsEveryKey == true { counts.changeScans += 1 }
         let epoch = own.feedEpoch
         loop.environment.executor.perform(on: .reader) {
             result = Result { () throws(StateMachineError) in

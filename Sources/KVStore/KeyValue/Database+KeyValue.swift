@@ -47,6 +47,14 @@ package protocol HistoryBackend: Sendable {
         limit: Int,
         wait: Duration
     ) async throws(TransactionError) -> Changes
+
+    /// See ``Database/commits(in:around:upTo:listsKeys:)``.
+    func commits(
+        in range: KeyRange,
+        around timestamp: Timestamp,
+        upTo snapshot: Timestamp,
+        listsKeys: Bool
+    ) async throws(TransactionError) -> CommitBounds
 }
 
 /// What the key-value service needs beyond transactions.

@@ -8,7 +8,7 @@ internal import Raft
 ///     1 bytes         the value
 ///     2 counter end   sum │ born │ base: a counter's final state before it was overwritten, at the timestamp
 ///                     of its last addition
-///     3 addition      delta │ bounds
+///     3 addition      delta │ bounds │ running sum: 8 bytes, optional
 ///
 /// Each addition is an independent row, so one that arrives out of timestamp order is just another insert. A counter's
 /// value at a timestamp is its sum minus all later additions:
@@ -18,6 +18,9 @@ internal import Raft
 struct HistoryEntry: Hashable {
     let timestamp: Timestamp
     let content: Content
+    /// A counter's value after this addition, so that a read need not visit the later ones. Only the keys of a
+    /// ``Timeline`` have it, and only for additions that were applied in order.
+    var runningSum: Int64?
 
     enum Content: Hashable {
         case tombstone
@@ -60,7 +63,9 @@ struct HistoryEntry: Hashable {
             return
         case Tag.tombstone: content = .tombstone
         case Tag.counterEnd: content = .counterEnd(try CounterState(from: &fields))
-        case Tag.addition: content = .addition(try fields.addition())
+        case Tag.addition:
+            content = .addition(try fields.addition())
+            if fields.remaining > 0 { runningSum = try fields.fixed("history", as: Int64.self) }
         default: throw FieldError("history kind", "\(tag) is none of this version")
         }
         try fields.expectEnd("history")
@@ -81,7 +86,9 @@ struct HistoryEntry: Hashable {
         case .tombstone: break
         case .bytes(let value): bytes.append(contentsOf: value)
         case .counterEnd(let counter): bytes.append(upTo: CounterState.sizeBytes) { counter.append(to: &$0) }
-        case .addition(let addition): bytes.appendAddition(addition)
+        case .addition(let addition):
+            bytes.appendAddition(addition)
+            if let runningSum { bytes.appendFixed(runningSum) }
         }
     }
 

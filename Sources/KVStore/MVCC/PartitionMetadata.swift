@@ -9,6 +9,8 @@ internal import Raft
 ///     later field 2   the ``Handover`` of a split, until its rows are released
 ///     later field 3   the key from which a merge continues
 ///     later field 4   empty; present once the partition is fenced
+///     later field 8   the ``Timeline``: empty while it is recording, then a timestamp; from feature level 6 on
+///     later field 9   the same for the handover
 public struct PartitionMetadata: Hashable, Sendable {
     /// The keys that the partition owns. Nil until assigned, which is equivalent to all keys at epoch 0.
     public internal(set) var descriptor: PartitionDescriptor?
@@ -29,6 +31,7 @@ public struct PartitionMetadata: Hashable, Sendable {
     var intake: [UInt8]?
     /// Whether the partition has given up all its keys, to be merged into its left neighbour.
     var isFenced = false
+    var timeline = Timeline.off
 
     static let version: UInt8 = 1
 
@@ -77,6 +80,8 @@ public struct PartitionMetadata: Hashable, Sendable {
             bytes.appendString(intake[...])
         }
         if isFenced { bytes += [4, 0] }
+        timeline.append(asLaterField: 8, to: &bytes)
+        handover?.timeline.append(asLaterField: 9, to: &bytes)
         return bytes
     }
 
@@ -99,6 +104,8 @@ public struct PartitionMetadata: Hashable, Sendable {
             var reader = FieldReader(field)
             return try Handover(from: &reader)
         }
+        timeline = try Timeline(laterField: later(8))
+        handover?.timeline = try Timeline(laterField: later(9))
         recordSweep = try reader.laterField(1).map { field throws(FieldError) in
             try GarbageCollectionCursor(Array(field)).encoded
         }

@@ -28,6 +28,7 @@ final class VersionWalk {
         precondition(past == nil, "a walk reads one key")
         let history = keys.escapedRange(PartitionKeys.Space.history, of: key)
         if case .counter(let counter) = current.kind, counter.born <= timestamp {
+            if Timeline.indexes(key[...]) { return try earlierEntry(history, liveSum: counter.sum) }
             return try counterEntry(counter, history)
         }
         return try earlierEntry(history)
@@ -47,34 +48,36 @@ final class VersionWalk {
         return StoredEntry(.counter(sum), version: entry.timestamp)
     }
 
-    /// Returns the version at the timestamp of a key that has since been overwritten.
-    private func earlierEntry(_ history: KeyRange) throws -> StoredEntry? {
+    /// Returns the version at the timestamp of a key that has since been overwritten, or added to.
+    private func earlierEntry(_ history: KeyRange, liveSum: Int64? = nil) throws -> StoredEntry? {
         let engineKey = HistoryEntry.seekKey(history.lower, at: timestamp)
         guard let entry = try first(atOrAfter: engineKey, in: history) else { return nil }
         switch entry.content {
         case .tombstone: return nil
         case .bytes(let value): return StoredEntry(.bytes(Array(value)), version: entry.timestamp)
         case .counterEnd(let counter): return StoredEntry(.counter(counter.sum), version: entry.timestamp)
-        case .addition: return StoredEntry(.counter(try closedSum(history)), version: entry.timestamp)
+        case .addition: return StoredEntry(.counter(try sum(history, liveSum: liveSum)), version: entry.timestamp)
         }
     }
 
-    /// Returns an overwritten counter's value by walking from the current addition to the counter's end row.
-    private func closedSum(_ history: KeyRange) throws -> Int64 {
+    /// Returns a counter's value by walking from the current addition to the nearest later sum: a running sum, the
+    /// counter's end row, or its present value.
+    private func sum(_ history: KeyRange, liveSum: Int64?) throws -> Int64 {
         let past = try pastIterator(history)
-        var later: [HistoryEntry] = []
+        // The difference of two sums need not fit in 64 bits, but the result does.
+        var added: Int64 = 0
         while try past.previous(), history.contains(past.key) {
             steps += 1
             let entry = try HistoryEntry(past)
-            if case .counterEnd(let counter) = entry.content {
-                var sum = counter.sum
-                // Subtract newest first, so that every intermediate sum is one that the counter had in timestamp order.
-                for entry in later.reversed() { sum = try entry.subtracted(from: sum) }
-                return sum
+            switch entry.content {
+            case .counterEnd(let counter): return counter.sum &- added
+            case .addition(let addition): added &+= addition.delta
+            case .bytes, .tombstone: throw FieldError("history", "must have the end of a counter")
             }
-            later.append(entry)
+            if let sum = entry.runningSum { return sum &- added }
         }
-        throw FieldError("history", "must have the end of a counter")
+        guard let liveSum else { throw FieldError("history", "must have the end of a counter") }
+        return liveSum &- added
     }
 
     private func first(atOrAfter engineKey: [UInt8], in history: KeyRange) throws -> HistoryEntry? {

@@ -160,11 +160,20 @@ public final class StateMachine {
         after: Timestamp,
         maxWrites: Int
     ) throws(StateMachineError) -> ChangeScan {
-        if !isOutdated, let excerpt = applier.journal?.excerpt(of: keys.partition, after: after) {
+        let isIndexed = !isOutdated && after >= facts.timeline.completeAfter ?? .max
+        let namespace = isIndexed ? Timeline.namespace(of: range) : nil
+        if namespace == nil, !isOutdated, let excerpt = applier.journal?.excerpt(of: keys.partition, after: after) {
             return ChangeScan(keys, excerpt, in: range, maxWrites: maxWrites)
         }
         return try callEngine { () throws(EngineError) in
-            try ChangeScan(keys, try engine.snapshot(), in: range, after: after, maxWrites: maxWrites)
+            try ChangeScan(
+                keys,
+                engine.snapshot(),
+                in: range,
+                after: after,
+                maxWrites: maxWrites,
+                timelineOf: namespace
+            )
         }
     }
 

@@ -87,6 +87,7 @@ extension Store {
     private func unappliedSteps(of partition: PartitionID) -> [RepartitionStep]? {
         try? unappliedCommands(of: partition)?.filter { $0.first == RepartitionStep.version }
             .map { try RepartitionStep(encoded: $0) }
+            .filter { if case .timeline = $0 { false } else { true } }
     }
 
     private func unappliedCommands(of partition: PartitionID) -> [[UInt8]]? {

@@ -2,29 +2,49 @@ internal import Raft
 
 /// Records which rows of a key range a state machine writes or deletes.
 final class ChangedRows {
+    /// Engine keys.
+    struct Rows {
+        /// Sorted before use, for determinism.
+        var keys: Set<[UInt8]> = []
+        /// The parts of the timeline that garbage collection has removed.
+        var trimmed: [KeyRange] = []
+    }
+
+    private let partition: PartitionKeys
+    private let range: KeyRange
     private let ranges: [KeyRange]
-    /// Engine keys. They are sorted before use, for determinism.
-    private var keys: Set<[UInt8]> = []
+    private var rows = Rows()
 
-    init(in ranges: [KeyRange]) { self.ranges = ranges }
+    init(in range: KeyRange, of partition: PartitionKeys) {
+        self.partition = partition
+        self.range = range
+        ranges = partition.copiedRows(in: range)
+    }
 
-    var count: Int { keys.count }
+    var count: Int { rows.keys.count }
 
     func note(_ batch: WriteBatch) {
         for operation in batch.operations {
             switch operation {
             case .put(let key, _), .delete(let key):
-                if ranges.contains(where: { $0.contains(key) }) { keys.insert(key) }
-            // Only plain values and released rows are deleted by range.
-            case .deleteRange: break
+                guard ranges.contains(where: { $0.contains(key) }) else { continue }
+                if !partition.isTimelineRow(key, outside: range) { rows.keys.insert(key) }
+            // Otherwise, only plain values and released rows are deleted by range.
+            case .deleteRange(let deleted):
+                if partition.all(PartitionKeys.Space.timeline).contains(deleted.lower) { rows.trimmed.append(deleted) }
             }
         }
     }
 
-    func take() -> Set<[UInt8]> {
-        defer { keys = [] }
-        return keys
+    func take() -> Rows {
+        defer { rows = Rows() }
+        return rows
     }
+}
+
+extension PartitionKeys {
+    /// The timelines also have rows of other keys. These are not copied, because a split does not freeze them.
+    fileprivate func copiedRows(in range: KeyRange) -> [KeyRange] { rows(in: range) + [timelines(overlapping: range)] }
 }
 
 /// One node's copy of a child's rows from the parent's prefix to the child's own. It is made while the parent still
@@ -38,6 +58,7 @@ final class ChangedRows {
 final class ChildCopy {
     private let parent: PartitionKeys
     private let child: PartitionKeys
+    private let range: KeyRange
     private let engine: any Engine
     private var iterators: [(iterator: any EngineIterator, hasRow: Bool)] = []
     private var file: (any SortedFile)?
@@ -49,7 +70,8 @@ final class ChildCopy {
         self.parent = parent
         self.engine = engine
         child = PartitionKeys(descriptor.id)
-        for range in parent.rows(in: descriptor.range) {
+        range = descriptor.range
+        for range in parent.copiedRows(in: descriptor.range) {
             iterators.append((try engine.iterator(over: range, caching: .bypass), false))
         }
     }
@@ -65,7 +87,7 @@ final class ChildCopy {
             }
             guard bytes < maxBytes else { return false }
             let (key, value) = (child.adopting(iterator.key), iterator.value)
-            try file.put(key, value)
+            if !child.isTimelineRow(key, outside: range) { try file.put(key, value) }
             bytes += key.count + value.count
             iterators[0].hasRow = try iterator.next()
         }
@@ -85,9 +107,10 @@ final class ChildCopy {
     }
 
     /// Copies the given parent rows from `source` to the child, and deletes those that `source` lacks.
-    func copy(_ changed: Set<[UInt8]>, from source: any EngineReader) throws(EngineError) {
+    func copy(_ changed: ChangedRows.Rows, from source: any EngineReader) throws(EngineError) {
         var batch = WriteBatch()
-        for key in changed.sorted(by: { KeyOrder.compare($0, $1) < 0 }) {
+        for rows in changed.trimmed { batch.delete(KeyRange(child.adopting(rows.lower), child.adopting(rows.upper))) }
+        for key in changed.keys.sorted(by: { KeyOrder.compare($0, $1) < 0 }) {
             if let value = try source.value(of: key) {
                 batch.put(child.adopting(key), value)
             } else {

@@ -29,6 +29,7 @@ extension EntryApplier {
         facts.descriptor = whole
         facts.safePoint = max(facts.safePoint, page.safePoint)
         facts.records = max(facts.records, page.records)
+        facts.timeline = facts.timeline.merged(with: page.timeline, at: own.range.upper)
         // The partition may have owned these keys before, and has not seen what was written to them since.
         versions.removeAll()
         emptyRanges = EmptyRanges()

@@ -10,6 +10,7 @@ extension EntryApplier {
             case .fence(let own): fence(own)
             case .absorb(let page, let own, let whole): try absorb(page, into: own, making: whole)
             case .reopen(let target): try reopen(as: target)
+            case .timeline(let next, let epoch): advanceTimeline(to: next, epoch: epoch)
             }
         let outcome: CommandOutcome = isApplied ? .applied : .conditionFailed(operation: 0)
         return .command(CommandID(0), outcome, firstIndex: state.position.index.next)
@@ -26,6 +27,7 @@ extension EntryApplier {
         var handover = proposed
         handover.safePoint = facts.safePoint
         handover.records = facts.records
+        handover.timeline = facts.timeline
         facts.handover = handover
         facts.descriptor = PartitionDescriptor(id: own.id, range: KeyRange(own.range.lower, cut), epoch: child.epoch)
         intents.removeTransactions(in: child.range)

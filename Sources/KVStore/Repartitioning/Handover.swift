@@ -13,6 +13,8 @@ struct Handover: Hashable, Sendable {
     /// The parent's limits of garbage collection at the split.
     var safePoint = Timestamp.zero
     var records = Timestamp.zero
+    /// The parent's at the split. ``PartitionMetadata`` encodes it.
+    var timeline = Timeline.off
 
     /// The generation of a child's first replicas. Generation 0 is for replicas that begin empty, and a node whose log
     /// was ever damaged creates none of them.
@@ -39,6 +41,7 @@ struct Handover: Hashable, Sendable {
         facts.descriptor = child
         facts.safePoint = safePoint
         facts.records = records
+        facts.timeline = timeline
         return facts
     }
 

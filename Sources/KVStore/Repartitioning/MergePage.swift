@@ -18,6 +18,8 @@ struct MergePage: Hashable, Sendable {
     /// The fenced partition's limits of garbage collection.
     let safePoint: Timestamp
     let records: Timestamp
+    /// The fenced partition's. It is encoded as a later field.
+    var timeline = Timeline.off
 
     func encode(into bytes: inout [UInt8]) {
         bytes.appendString(from[...])
@@ -39,8 +41,10 @@ extension MergePage {
             let key = try reader.string("key", upTo: SnapshotContent.keyBytes)
             let value = try reader.string("value", upTo: SnapshotContent.valueBytes)
             // A fenced partition has no intents.
-            guard let space = key.first, PartitionKeys.Space.current...PartitionKeys.Space.records ~= space else {
-                throw FieldError("key", "must be of a version or a record")
+            switch key.first ?? 0 {
+            case PartitionKeys.Space.current...PartitionKeys.Space.records: break
+            case PartitionKeys.Space.timeline: _ = try ChangeList.Write(timelineRow: key)
+            default: throw FieldError("key", "must be of a version or a record")
             }
             rows.append(Row(key: Array(key), value: Array(value)))
         }
@@ -54,13 +58,17 @@ extension StateMachine {
     /// Returns the rows that fit in `maxBytes`, and at least one; nil if this replica has not applied the fence.
     func mergePage(from: [UInt8], maxBytes: Int) throws(StateMachineError) -> MergePage? {
         guard facts.isFenced else { return nil }
-        var page = MergePage(from: from, safePoint: facts.safePoint, records: facts.records)
+        var page = MergePage(from: from, safePoint: facts.safePoint, records: facts.records, timeline: facts.timeline)
         try callEngine { () throws(EngineError) in
-            let rows = KeyRange(keys.currentPrefix, keys.all(PartitionKeys.Space.records).upper)
+            let rows = KeyRange(keys.currentPrefix, keys.all(PartitionKeys.Space.timeline).upper)
             let iterator = try engine.iterator(over: rows, caching: .bypass)
             var hasRow = try from.isEmpty ? iterator.seekToFirst() : iterator.seek(atOrAfter: keys.prefix + from)
             var bytes = 0
             while hasRow {
+                if iterator.key == keys.facts {
+                    hasRow = try iterator.next()
+                    continue
+                }
                 let row = MergePage.Row(key: Array(iterator.key.dropFirst(keys.prefix.count)), value: iterator.value)
                 bytes += row.key.count + row.value.count
                 if bytes > maxBytes, !page.rows.isEmpty {

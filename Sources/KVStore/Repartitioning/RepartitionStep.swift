@@ -1,6 +1,6 @@
 internal import Raft
 
-/// A log entry that changes which keys a partition owns. From feature level 3 on.
+/// A log entry that changes which keys a partition owns, or whether it indexes them. From feature level 3 on.
 ///
 ///     version 3: 1 byte │ kind: 1 byte │ fields │ later fields
 ///
@@ -9,6 +9,9 @@ internal import Raft
 ///     fence      3  descriptor
 ///     absorb     4  descriptor │ merged descriptor │ page
 ///     reopen     5  descriptor; from feature level 4 on
+///     timeline   8  epoch; from feature level 6 on
+///
+///     later field 8 of steps 4 and 8 is the ``Timeline``
 ///
 /// A step names the state that it expects and is void in any other, so it needs no id and may be proposed repeatedly.
 enum RepartitionStep: Hashable, Sendable {
@@ -22,16 +25,19 @@ enum RepartitionStep: Hashable, Sendable {
     case absorb(MergePage, into: PartitionDescriptor, making: PartitionDescriptor)
     /// Returns to the keys that the partition had before an abandoned split or merge, at a new epoch.
     case reopen(PartitionDescriptor)
+    /// Advances the ``Timeline`` to its next state.
+    case timeline(Timeline, epoch: UInt64)
 
     /// Continues the versions of ``Command``.
     static let version: UInt8 = 3
+    static let timelineField: UInt64 = 8
 
     /// Whether the step begins something that needs disk space.
     var needsSpace: Bool {
         switch self {
         case .split, .fence: true
         // Readers wait for the rest of a merge.
-        case .release, .absorb, .reopen: false
+        case .release, .absorb, .reopen, .timeline: false
         }
     }
 
@@ -53,9 +59,14 @@ enum RepartitionStep: Hashable, Sendable {
             try own.encode(into: &bytes)
             try whole.encode(into: &bytes)
             page.encode(into: &bytes)
+            page.timeline.append(asLaterField: Self.timelineField, to: &bytes)
         case .reopen(let target):
             bytes.append(5)
             try target.encode(into: &bytes)
+        case .timeline(let next, let epoch):
+            bytes.append(8)
+            bytes.appendNumber(epoch)
+            next.append(asLaterField: Self.timelineField, to: &bytes)
         }
         return bytes
     }
@@ -71,8 +82,13 @@ enum RepartitionStep: Hashable, Sendable {
         case 3: self = .fence(try PartitionDescriptor(from: &reader))
         case 4:
             let (own, whole) = (try PartitionDescriptor(from: &reader), try PartitionDescriptor(from: &reader))
-            self = .absorb(try MergePage(from: &reader), into: own, making: whole)
+            var page = try MergePage(from: &reader)
+            page.timeline = try Timeline(laterField: reader.laterField(Self.timelineField))
+            self = .absorb(page, into: own, making: whole)
         case 5: self = .reopen(try PartitionDescriptor(from: &reader))
+        case 8:
+            let epoch = try reader.number("epoch")
+            self = .timeline(try Timeline(laterField: reader.laterField(Self.timelineField)), epoch: epoch)
         case let kind: throw FieldError("step", "\(kind) is unknown in this version")
         }
         try reader.skipLaterFields()

@@ -149,7 +149,7 @@ extension StoreLoop {
                 !repartitioning.copied.contains(child.id), mayStart(child.id, topology)
             else { continue }
             do throws(EngineError) {
-                let changes = ChangedRows(in: machine.keys.rows(in: child.range))
+                let changes = ChangedRows(in: child.range, of: machine.keys)
                 let copy = try ChildCopy(of: child, from: machine.keys, in: engine)
                 machine.changedRows = changes
                 repartitioning.copying = .init(parent: parent, child: child, copy: copy, changes: changes)

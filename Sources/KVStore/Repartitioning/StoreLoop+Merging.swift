@@ -38,9 +38,13 @@ extension StoreLoop {
         let request = NodeRequest.mergePage(partition, from: from).encoded
         ask(holder, about: Self.nodeItself, request, patienceTicks: 50) { response in
             var reader = FieldReader(response ?? [])
-            let page = try? MergePage(from: &reader)
+            guard var page = try? MergePage(from: &reader) else { return reply(nil) }
             // Earlier releases send no epoch, and abandon no merge.
-            reply(reader.remaining == 0 || (try? reader.number("epoch")) == epoch ? page : nil)
+            guard reader.remaining == 0 || (try? reader.number("epoch")) == epoch,
+                let timeline = try? Timeline(laterField: reader.laterField(RepartitionStep.timelineField))
+            else { return reply(nil) }
+            page.timeline = timeline
+            reply(page)
         }
     }
 

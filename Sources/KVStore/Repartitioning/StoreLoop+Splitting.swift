@@ -125,7 +125,7 @@ extension RepartitionStep {
     fileprivate var awaitsTransactions: Bool {
         switch self {
         case .split, .fence: true
-        case .release, .absorb, .reopen: false
+        case .release, .absorb, .reopen, .timeline: false
         }
     }
 }

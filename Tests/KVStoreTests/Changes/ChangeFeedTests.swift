@@ -35,6 +35,19 @@ struct ChangeFeedTests {
         }
     }
 
+    @Test func followersAtDifferentCursorsKeepTheirScans() {
+        var feed = ChangeFeed()
+        for start: UInt64 in [10, 50] {
+            _ = feed.handleRequest(start, in: range, after: Timestamp(start), through: 100, safePoint: .zero, at: 0)
+            _ = feed.scanned(range, ChangeList(writes: [], through: Timestamp(start + 10)), safePoint: .zero)
+        }
+        for cursor: Timestamp in [12, 52, 14, 54] {
+            let actions = feed.handleRequest(1, in: range, after: cursor, through: 100, safePoint: .zero, at: 0)
+            if case .respond? = actions.only { continue }
+            Issue.record("the range was scanned again for the cursor \(cursor)")
+        }
+    }
+
     @Test("Expired cursors are rejected, and a range without consumers is dropped")
     func garbageCollection() {
         var feed = ChangeFeed()

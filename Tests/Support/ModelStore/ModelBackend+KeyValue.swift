@@ -12,6 +12,20 @@ extension ModelBackend: HistoryBackend {
             try state.history(in: range, after: cursor, limit: limit)
         }
     }
+
+    package func commits(
+        in range: KeyRange,
+        around timestamp: Timestamp,
+        upTo snapshot: Timestamp,
+        listsKeys: Bool
+    ) async throws(TransactionError) -> CommitBounds {
+        try await call { state throws(TransactionError) in
+            try state.begin()
+            var bounds = state.commits(in: range, around: timestamp, upTo: snapshot)
+            if !listsKeys { bounds.keys = nil }
+            return bounds
+        }
+    }
 }
 
 extension ModelBackend: DirectBackend {

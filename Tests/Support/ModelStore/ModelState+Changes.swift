@@ -58,6 +58,24 @@ extension ModelState {
         return Changes(entries: entries, next: now, isComplete: true)
     }
 
+    func commits(in range: KeyRange, around timestamp: Timestamp, upTo snapshot: Timestamp) -> CommitBounds {
+        var bounds = CommitBounds(last: .zero, unchangedThrough: snapshot, safePoint: oldestReadable)
+        bounds.keys = []
+        for key in keys(in: range) {
+            for commit in writes(of: key, after: .zero) {
+                let before = Timestamp(commit.rawValue - 1)
+                guard entry(key, at: commit) != nil || entry(key, at: before) != nil else { continue }
+                if commit == timestamp { bounds.keys?.append(key) }
+                if commit <= timestamp {
+                    bounds.last = max(bounds.last, commit)
+                } else {
+                    bounds.unchangedThrough = min(bounds.unchangedThrough, before)
+                }
+            }
+        }
+        return bounds
+    }
+
     private func changes(
         of ranges: [KeyRange],
         after cursor: Timestamp,

@@ -70,9 +70,11 @@ extension StoreLoop {
             reply(NodeResponse.outcome(.done).encoded)
         case .survey(let partition): surveyReplica(of: partition) { reply($0?.encoded ?? []) }
         case .mergePage(let partition, let from):
+            guard let page = mergePage(of: partition, from: from) else { return reply([]) }
             var bytes: [UInt8] = []
-            mergePage(of: partition, from: from)?.encode(into: &bytes)
-            if !bytes.isEmpty { bytes.appendNumber(store.machine(of: partition)?.facts.epoch ?? 0) }
+            page.encode(into: &bytes)
+            bytes.appendNumber(store.machine(of: partition)?.facts.epoch ?? 0)
+            page.timeline.append(asLaterField: RepartitionStep.timelineField, to: &bytes)
             reply(bytes)
         case .confirmClocks(let expected):
             confirmClocks(within: expected, patienceTicks: patience) { reply(NodeResponse.outcome($0).encoded) }

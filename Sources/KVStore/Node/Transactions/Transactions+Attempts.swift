@@ -278,7 +278,7 @@ extension TransactionError {
         case .invalid(let error): self = .invalid(error)
         case .tooOld, .outcome(.tooOld): self = .snapshotTooOld
         case .unreadable(let text): self = .unreadable(text)
-        case .outcome, .expired, .timestamps, .entries, .page, .changes: self = .conflict(key: key)
+        case .outcome, .expired, .timestamps, .entries, .page, .changes, .bounds: self = .conflict(key: key)
         }
     }
 }

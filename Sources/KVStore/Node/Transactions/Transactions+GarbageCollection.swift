@@ -11,6 +11,7 @@ extension Transactions {
         let visited = leaderships(includingQuiescent: loop.ticks % quiescentTicks == 0)
         for leadership in visited where leadership.partition != StoreLoop.metaPartition {
             guard let machine = loop.store.machine(of: leadership.partition) else { continue }
+            completeTimeline(leadership, machine)
             leadership.collection.note(machine.garbage, isPaced: hasSeparatePasses, options.collection)
             if loop.store.lacksSpace(for: .data, in: leadership.partition) {
                 leadership.collection.versions.hurry(toWait: options.collection.fullDiskWaitTicks)

@@ -65,6 +65,7 @@ final class LeaderRequest {
         isRead =
             switch request {
             case .read, .scan: true
+            case .changes(let changes): changes.findsBounds
             default: false
             }
         endsTransaction = request.endsTransaction

@@ -217,6 +217,7 @@ final class ServedPartition {
     var watchers: [UInt64: (PartitionResponse) -> Void] = [:]
     /// Whether an application has watched a range; see ``Transactions/wakeWatchers(_:)``.
     var wakesAtOnce = false
+    var isCompletingTimeline = false
     var lastFollower: UInt64 = 0
     var collection: PartitionCollection
     /// The cursor of the scan for unsettled commits.

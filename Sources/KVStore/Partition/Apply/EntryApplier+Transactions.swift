@@ -328,6 +328,7 @@ extension EntryApplier {
             let start = try GarbageCollectionCursor(from)
             let next = try sweep.run(from: start)?.encoded
             if start.scope == .records { facts.recordSweep = next } else { facts.sweep = next }
+            if start.scope != .records, next == nil { try trimTimeline() }
             garbage.collectedBytes += sweep.removedBytes
             for row in sweep.removed { batch.delete(row) }
             for key in sweep.vanished {

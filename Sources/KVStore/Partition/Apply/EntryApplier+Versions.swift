@@ -196,6 +196,7 @@ extension EntryApplier {
         noteChange(of: key)
         recorder?.note(key, timestamp)
         journal?.note(key, timestamp, in: keys.partition)
+        if isIndexed(key) { batch.put(timelineRowOf: key, at: timestamp, in: keys.partition) }
     }
 
     /// Writes a validated addition, and returns the counter's new version.
@@ -208,7 +209,16 @@ extension EntryApplier {
         let counter = try counter(found, of: key, plus: addition, at: timestamp)
         let latest = LatestVersion(CurrentVersion(.counter(counter), max(timestamp, newestAddition(found))))
         setCurrent(key, latest)
-        put(HistoryEntry(.addition(addition), timestamp), of: key)
+        var entry = HistoryEntry(.addition(addition), timestamp)
+        if isIndexed(key) {
+            batch.put(timelineRowOf: key, at: timestamp, in: keys.partition)
+            if timestamp < latest.version.timestamp {
+                try correctSums(of: key, after: timestamp, by: addition.delta)
+            } else {
+                entry.runningSum = counter.sum
+            }
+        }
+        put(entry, of: key)
         noteChange(of: key)
         recorder?.note(key, timestamp)
         journal?.note(key, timestamp, in: keys.partition)
@@ -254,7 +264,7 @@ extension EntryApplier {
     }
 
     /// Adds a row to a key's history.
-    private mutating func put(_ entry: HistoryEntry, of key: ArraySlice<UInt8>) {
+    mutating func put(_ entry: HistoryEntry, of key: ArraySlice<UInt8>) {
         garbage.versions += 1
         if case .bytes(let value) = entry.content {
             garbage.versionBytes += value.count
@@ -262,6 +272,7 @@ extension EntryApplier {
         } else {
             scratchRow.removeAll(keepingCapacity: true)
             entry.appendValue(to: &scratchRow)
+            if entry.runningSum != nil { unwrittenSums[key, default: [:]][entry.timestamp] = entry }
             batch.put(entry, scratchRow[...], of: key, in: keys.partition)
         }
     }

@@ -34,6 +34,8 @@ struct EntryApplier {
     var garbage = GarbageCounts()
     var batch = WriteBatch()
     var replacedValues = ReplacedValues()
+    /// The batch's additions that have a running sum, by key and timestamp.
+    var unwrittenSums: [ArraySlice<UInt8>: [Timestamp: HistoryEntry]] = [:]
     /// A reusable buffer for encoding rows.
     var scratchRow: [UInt8] = []
     /// The number of changes in the batch before the current entry.
@@ -61,6 +63,7 @@ struct EntryApplier {
         batch = WriteBatch()
         intents = IntentTable()
         changedRows = nil
+        unwrittenSums = [:]
     }
 
     /// Resets to the state last written to the engine.
@@ -153,6 +156,7 @@ struct EntryApplier {
         batch.put(keys.state, scratchRow)
         try callEngine { () throws(EngineError) in try engine.write(batch) }
         changedRows?.note(batch)
+        if !unwrittenSums.isEmpty { unwrittenSums = [:] }
         if batch.sizeBytes > Self.keptBatchBytes { releaseBatch() } else { batch.removeAll() }
         if overlay != nil { overlay = WriteOverlay(keys) }
         storedState = state

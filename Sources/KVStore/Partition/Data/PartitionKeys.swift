@@ -11,8 +11,9 @@ public import Raft
 ///                                        │ 7 │ key, escaped │ …    key intents, ``KeyIntent``, and packed parts
 ///                                        │ 8 │ key, escaped │ …    range intents, ``RangeIntent``
 ///                                        │ 9                       metadata, ``PartitionMetadata``
+///                                        │ 12 │ namespace │ …      writes by time, ``Timeline``
 ///
-/// User keys keep their order in every space. A partition's keys are contiguous, starting with its applied state. Keys
+/// User keys keep their order in spaces 3 to 8. A partition's keys are contiguous, starting with its applied state. Keys
 /// whose first byte is not 2 belong to the node.
 public struct PartitionKeys: Hashable, Sendable {
     public let partition: PartitionID
@@ -38,6 +39,7 @@ public struct PartitionKeys: Hashable, Sendable {
         static let intents: UInt8 = 7
         static let rangeIntents: UInt8 = 8
         static let facts: UInt8 = 9
+        static let timeline: UInt8 = 12
     }
 
     fileprivate static let partitions: UInt8 = 2

@@ -102,6 +102,7 @@ struct SnapshotContent {
         case PartitionKeys.Space.intents:
             if try IntentTable.Part(packedAt: key, row: value) == nil { _ = try KeyIntent(key: key, row: value) }
         case PartitionKeys.Space.rangeIntents: _ = try RangeIntent(key: key, row: value)
+        case PartitionKeys.Space.timeline: _ = try ChangeList.Write(timelineRow: key)
         case PartitionKeys.Space.facts where key.count == 1: _ = try PartitionMetadata(encoded: value)
         default: throw FieldError("key", "must be of a kind that this version knows")
         }

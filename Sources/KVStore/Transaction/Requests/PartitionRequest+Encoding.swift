@@ -23,6 +23,7 @@ extension PartitionRequest {
         static let partialRead: UInt8 = 30
         static let partialScan: UInt8 = 31
         static let count: UInt8 = 32
+        static let bounds: UInt8 = 40
     }
 
     /// Returns the encoded request.
@@ -78,6 +79,10 @@ extension PartitionRequest {
             bytes.append(Tag.settle)
             bytes.appendFixed(id.rawValue)
             try bytes.appendKey("primary", primary)
+        case .changes(let request) where request.findsBounds:
+            bytes.append(Tag.bounds)
+            try request.encode(into: &bytes)
+            bytes.append(request.includesEveryWrite ? 1 : 0)
         case .changes(let request):
             bytes.append(request.includesEveryWrite ? Tag.history : Tag.changes)
             try request.encode(into: &bytes)
@@ -146,6 +151,11 @@ extension PartitionRequest {
         case Tag.history:
             var request = try ChangesRequest(from: &reader)
             request.includesEveryWrite = true
+            self = .changes(request)
+        case Tag.bounds:
+            var request = try ChangesRequest(from: &reader)
+            request.findsBounds = true
+            request.includesEveryWrite = try reader.flag("keys")
             self = .changes(request)
         case Tag.watch: self = .watch(try reader.range("range"), after: try reader.timestamp("after"))
         case let tag:

@@ -76,6 +76,8 @@ enum PartitionResponse: Hashable, Sendable {
     case page(EntryPage)
     /// The writes to a range.
     case changes(ChangesPage)
+    /// See ``ChangesRequest/findsBounds``.
+    case bounds(CommitBounds)
     /// The outcome of a step.
     case outcome(TransactionOutcome)
     /// The command is too old to be deduplicated, so it is unknown whether an earlier copy was applied.

@@ -20,6 +20,7 @@ extension PartitionResponse {
         static let unreadable: UInt8 = 13
         static let changes: UInt8 = 14
         static let countedPage: UInt8 = 30
+        static let bounds: UInt8 = 40
     }
 
     private static let textBytes = 4 << 10
@@ -59,6 +60,9 @@ extension PartitionResponse {
         case .changes(let page):
             bytes.append(Tag.changes)
             page.encode(into: &bytes)
+        case .bounds(let bounds):
+            bytes.append(Tag.bounds)
+            bounds.encode(into: &bytes)
         case .outcome(let outcome):
             bytes.append(Tag.outcome)
             outcome.encode(into: &bytes)
@@ -103,6 +107,7 @@ extension PartitionResponse {
         case Tag.countedPage: self = .page(try Self.countedPage(from: &reader))
         case Tag.page: self = .page(try Self.page(from: &reader))
         case Tag.changes: self = .changes(try ChangesPage(from: &reader))
+        case Tag.bounds: self = .bounds(try CommitBounds(from: &reader))
         case Tag.outcome: self = .outcome(try TransactionOutcome(from: &reader))
         case Tag.expired: self = .expired
         case Tag.moved:
