@@ -23,6 +23,7 @@ package struct NamespaceID: Hashable, Comparable, Sendable, CustomStringConverti
 ///                    │ 07 │ key                            marks the version of a key as temporary
 ///                    │ 08 │ id │ 00 │ prefix               the outcome of a transaction
 ///                    │ 09                                  counter: the leases
+///                    │ 16                                  the ``HistoryRecord``
 ///
 /// Rows of tables 04, 05 and 07 apply only to the version that was written in the same commit, so a plain put or
 /// deletion need not read or remove them. Watches follow tables 01 and 02, and expiry follows 03 and 04.
@@ -30,6 +31,7 @@ struct NamespaceKeys: Sendable {
     enum Table: UInt8 {
         case data = 1
         case locks, leases, expiries, attachments, attachmentCounts, marks, transactions, leaseCount
+        case history = 16
     }
 
     /// The length of the part up to and including the table.

@@ -62,6 +62,7 @@ extension NamespaceService {
             try await sleep(.seconds(1))
             for view in lastViews where isDue(view.namespace.id) {
                 let (id, load, began) = (view.namespace.id, view.load, database.now)
+                do { try await view.prepareHistory() } catch { report(error) }
                 guard needsMeasuring(view.namespace.usage, hasRequests: scans[id]?.load != load) else { continue }
                 do { try await measure(id) } catch { report(error) }
                 // Scans take a fiftieth of the time at most, and less of it while the site needs the node.

@@ -47,6 +47,8 @@ extension NamespaceService {
             return namespace
         }
         _ = try? await refresh()
+        // After a failure, the background work does it.
+        try? await cached(name)?.prepareHistory()
         return created.value
     }
 

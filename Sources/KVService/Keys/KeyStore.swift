@@ -114,6 +114,7 @@ package struct KeyStore: Sendable {
         guard let timestamp else { return present }
         guard timestamp <= present.timestamp else { throw ServiceError.invalid(field, "must not be in the future") }
         try view?.checkHistory(at: timestamp)
+        if try await view?.isCompacted(timestamp) == true { throw TransactionError.snapshotTooOld }
         return try await database.snapshot(at: timestamp)
     }
 }

@@ -84,6 +84,7 @@ final class NamespaceRuntime: Sendable {
     let shared: SharedRuntime
     let shares: NamespaceShares
     let hub: WatchHub
+    let revisions = RevisionReader()
     let renewals: RenewalBatcher
     private let state = Mutex(State())
 

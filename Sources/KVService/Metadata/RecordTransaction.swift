@@ -90,7 +90,7 @@ package final class RecordTransaction {
 
     private func source(at past: Timestamp?) async throws -> any EntrySource {
         guard let past else { return transaction }
-        return try await view.database.snapshot(at: view.retained(past))
+        return try await view.snapshot(atRevision: past, view.present())
     }
 
     fileprivate func finish() async throws {

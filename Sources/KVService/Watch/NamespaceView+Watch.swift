@@ -9,10 +9,28 @@ package struct Watch: Sendable {
     private let range: KeyRange
     private let permit: Permit
     package private(set) var cursor: WatchCursor
+    fileprivate var member: WatchGroup.Member?
+    /// Earlier commits are skipped.
+    fileprivate var start = Timestamp.zero
+    /// The keys that were written at ``start``, and a snapshot that has their values. The store's history may no longer
+    /// reach that commit.
+    fileprivate var firstCommit: (keys: [[UInt8]], snapshot: Snapshot)?
 
     fileprivate init(_ view: NamespaceView, _ range: KeyRange, _ permit: Permit, after timestamp: Timestamp) {
         (self.view, self.range, self.permit) = (view, range, permit)
         cursor = view.cursor(at: timestamp)
+    }
+
+    /// Begins at a past revision. With the index by time, it skips to the next commit after that.
+    fileprivate mutating func rewind(to revision: Timestamp, _ commits: CommitBounds?) async throws {
+        start = revision
+        cursor = view.cursor(at: Timestamp(revision.rawValue - 1))
+        guard let commits, let keys = commits.keys?.filter(range.contains) else { return }
+        if keys.isEmpty {
+            cursor = view.cursor(at: commits.unchangedThrough)
+        } else {
+            firstCommit = (keys, try await view.database.snapshot(at: commits.unchangedThrough))
+        }
     }
 
     /// Returns the next writes, or none and a newer cursor if the wait ends or the task is cancelled.
@@ -28,16 +46,19 @@ package struct Watch: Sendable {
     }
 
     private mutating func next(wait: Duration, content: (StoredEntry) -> StoredEntry) async throws -> WatchPage {
-        let changes: Changes
+        // The caller has sent the previous page.
+        member?.advance(to: cursor.timestamp)
+        var changes: Changes
         do {
-            changes = try await view.runtime.hub.changes(in: range, after: cursor.timestamp, wait: wait)
+            changes = try await read(wait: wait)
         } catch {
             throw Self.explained(error)
         }
+        if let member { changes = await member.admit(changes) }
         // A recovery during the wait may have lost writes that were delivered before.
         try view.runtime.checkCurrent(epoch: view.namespace.epoch)
         var commits: [WatchPage.Commit] = []
-        for change in changes.entries {
+        for change in changes.entries where change.timestamp >= start {
             guard let key = view.scope.known(change.key) else { continue }
             if commits.last?.timestamp != change.timestamp {
                 commits.append(WatchPage.Commit(timestamp: change.timestamp, events: []))
@@ -48,6 +69,19 @@ package struct Watch: Sendable {
         cursor = view.cursor(at: changes.next)
         return WatchPage(commits: commits, next: cursor)
     }
+
+    private func read(wait: Duration) async throws(TransactionError) -> Changes {
+        guard let (keys, snapshot) = firstCommit, cursor.timestamp < start else {
+            return try await view.runtime.hub.changes(in: range, after: cursor.timestamp, wait: wait, for: member)
+        }
+        let events = zip(keys, try await snapshot.get(keys)).map {
+            Changes.Change(key: $0, timestamp: start, entry: $1)
+        }
+        return Changes(entries: events, next: snapshot.timestamp, isComplete: false)
+    }
+
+    /// Lets its ``WatchGroup`` report progress without this watch. The client must have been told of its end.
+    package func leaveGroup() { member?.leave() }
 
     private static func explained(_ error: TransactionError) -> any Error {
         switch error {
@@ -73,8 +107,34 @@ extension NamespaceView {
             throw ServiceError.otherEpoch
         }
         let permit = try await runtime.admitWaiter()
+        if let cursor, try await isCompacted(cursor.timestamp) {
+            throw ServiceError(.cursorExpired, "Its history was compacted. List the keys again, and watch from there.")
+        }
         if let cursor { return Watch(self, range, permit, after: cursor.timestamp) }
         return Watch(self, range, permit, after: try await database.snapshot().timestamp)
+    }
+
+    /// Watches a namespace with key metadata from a revision on.
+    ///
+    /// - Parameters:
+    ///   - revision: The first one to report; nil for the first after `present`.
+    ///   - group: It takes each further call for a page to mean that the previous page was sent.
+    /// - Throws: ``CompactedError``.
+    package func watch(
+        _ selection: KeySelection,
+        from revision: Timestamp?,
+        _ present: Present,
+        in group: WatchGroup?
+    ) async throws -> Watch {
+        let range = try scope.stored(selection)
+        var watch = Watch(self, range, try await runtime.admitWaiter(), after: present.snapshot.timestamp)
+        watch.start = revision ?? .zero
+        if let revision, revision <= present.revision {
+            let start = try await uncompacted(revision, present)
+            try await watch.rewind(to: start, commits(around: start, present, listsKeys: true))
+        }
+        watch.member = try await group?.join(after: watch.cursor.timestamp, at: present.revision)
+        return watch
     }
 }
 

@@ -7,6 +7,7 @@ struct WaiterIndex {
         let number: UInt64
         let range: KeyRange
         let deadline: MonotonicTime
+        let member: WatchGroup.Member?
         let continuation: CheckedContinuation<WatchHub.Signal, Never>
     }
 

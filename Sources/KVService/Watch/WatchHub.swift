@@ -25,6 +25,8 @@ final class WatchHub: Sendable {
         var lastNumber: UInt64 = 0
         var lastTimeoutCheck = MonotonicTime.zero
         var lastUse = MonotonicTime.zero
+        /// Whether a report of progress may be waiting for a parked caller.
+        var hasAwaited = false
     }
 
     private enum Step {
@@ -50,8 +52,14 @@ final class WatchHub: Sendable {
     }
 
     /// Returns the first writes to a range after a cursor, or none and a later cursor when the wait ends.
-    func changes(in range: KeyRange, after cursor: Timestamp, wait: Duration) async throws(TransactionError) -> Changes
-    {
+    ///
+    /// - Parameter member: Learns how far the range has no writes while the call waits.
+    func changes(
+        in range: KeyRange,
+        after cursor: Timestamp,
+        wait: Duration,
+        for member: WatchGroup.Member? = nil
+    ) async throws(TransactionError) -> Changes {
         // The buffer lags, but a caller that does not wait expects everything that has been committed.
         guard wait > .zero else { return try await read(range, after: cursor, until: database.now + .seconds(1)) }
         let deadline = database.now + wait
@@ -63,7 +71,9 @@ final class WatchHub: Sendable {
         defer { leave(number) }
         var cursor = cursor
         while true {
-            switch step(number, range, &cursor, isOver: database.now >= deadline || Task.isCancelled) {
+            let next = step(number, range, &cursor, isOver: database.now >= deadline || Task.isCancelled)
+            member?.advance(to: cursor)
+            switch next {
             case .deliver(let changes): return changes
             case .catchUp:
                 leave(number)
@@ -72,12 +82,20 @@ final class WatchHub: Sendable {
                 cursor = changes.next
             case .poll(let through): try await poll(after: through, for: cursor, until: deadline)
             case .park(let through):
-                switch await park(number, range, through, until: deadline) {
+                switch await park(number, range, through, member, until: deadline) {
                 case .resume(let timestamp): cursor = max(cursor, timestamp)
                 case .fail(let error): throw error
                 }
             }
         }
+    }
+
+    /// Has the parked callers for which a report of progress waits advance their cursors.
+    func wakeAwaited() {
+        let (woken, through) = state.withLock { state in
+            (state.waiters.takeAll { $0.member?.isAwaited == true }, state.buffer?.through ?? .zero)
+        }
+        for waiter in woken { waiter.continuation.resume(returning: .resume(after: through)) }
     }
 
     /// Frees the buffer if it has not been used for a while.
@@ -157,6 +175,9 @@ final class WatchHub: Sendable {
             state.buffer?.append(changes)
             state.lastUse = now
             var woken = state.waiters.take(for: changes.entries)
+            if exchange(&state.hasAwaited, with: false) {
+                woken += state.waiters.takeAll { $0.member?.isAwaited == true }
+            }
             if now - state.lastTimeoutCheck >= Self.timeoutCheckInterval {
                 state.lastTimeoutCheck = now
                 woken += state.waiters.takeAll { $0.deadline <= now }
@@ -170,6 +191,7 @@ final class WatchHub: Sendable {
         _ number: UInt64,
         _ range: KeyRange,
         _ through: Timestamp,
+        _ member: WatchGroup.Member?,
         until deadline: MonotonicTime
     ) async -> Signal {
         await withTaskCancellationHandler {
@@ -180,9 +202,11 @@ final class WatchHub: Sendable {
                         number: number,
                         range: range,
                         deadline: deadline,
+                        member: member,
                         continuation: continuation
                     )
                     state.waiters.insert(waiter)
+                    if member?.isAwaited == true { state.hasAwaited = true }
                     return true
                 }
                 if !isParked { continuation.resume(returning: .resume(after: .zero)) }

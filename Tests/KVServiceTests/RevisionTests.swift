@@ -1,0 +1,154 @@
+import KVStore
+import ModelStore
+import Synchronization
+import TestAssertions
+import Testing
+
+@testable import KVService
+
+@Suite("Revisions, compaction and progress", .timeLimit(.minutes(1)))
+struct RevisionTests {
+    private func make(level: FeatureLevel = .newest) async throws -> (World, NamespaceView) {
+        let world = World(ModelBackend())
+        world.model.level = level
+        _ = try await world.service.create("shop", quotaBytes: 1 << 20, hasKeyMetadata: true)
+        return (world, try await world.shop)
+    }
+
+    @Test func onlyWritesAdvanceTheRevision() async throws {
+        let (_, shop) = try await make()
+        let put = try await shop.put("a")
+        _ = try await shop.renewLease(shop.grant())
+        try await shop.keys.delete(b("absent"))
+        expect(try await shop.compact(to: put) == put)
+        expect(try await shop.present().revision == put)
+        let deleted = try await shop.keys.delete(KeySelection()).timestamp
+        expect(try await shop.present().revision == deleted)
+    }
+
+    @Test func anUpgradeNeverTakesTheRevisionBack() async throws {
+        let (world, shop) = try await make(level: 5)
+        let put = try await shop.put("a")
+        expect(try await code { try await shop.compact(to: put) } == .upgradeNotFinished)
+        world.model.level = 6
+        let before = try await shop.present().revision
+        try await shop.prepareHistory()
+        let after = try await shop.present().revision
+        #expect(put < before && before < after)
+        // This node has not learned of the level yet.
+        world.model.level = 5
+        expect(try await World(world.model).shop.present().revision == after)
+    }
+
+    @Test(arguments: World.Break.allCases)
+    func aNewEpochHasANewRevision(kind: World.Break) async throws {
+        let (world, old) = try await make()
+        let put = try await old.put("a")
+        let shop = try await world.after(kind).shop
+        let revision = try await shop.present().revision
+        #expect(revision > put)
+        await #expect(throws: CompactedError(floor: revision)) { try await shop.value(at: put) }
+        try await shop.put("a", "2")
+        expect(try await shop.value(at: revision) == "1")
+        expect(try await shop.events(from: revision) == ["a=2"])
+    }
+
+    @Test func anOldRevisionLastsForTheRetentionAfterTheNextCommit() async throws {
+        let (world, shop) = try await make()
+        try await shop.put("gone")
+        let old = try await shop.run { $0.writes = [.init(key: b("a"), .put([49])), .init(key: b("gone"), .delete)] }
+            .timestamp
+        world.model.advance(by: .seconds(7_200))
+        world.model.forget(before: try await world.now)
+        let next = try await shop.put("a", "2")
+        expect(try await shop.value(at: old) == "1")
+        expect(try await shop.events(from: old) == ["a=1 -gone", "a=2"])
+        expect(try await shop.events(from: Timestamp(old.rawValue + 1)) == ["a=2"])
+        world.model.forget(before: next)
+        await #expect(throws: TransactionError.snapshotTooOld) { try await shop.value(at: old) }
+        expect(try await code { try await shop.events(from: old) } == .cursorExpired)
+        expect(try await shop.compactRevision(after: old) == next)
+    }
+
+    @Test func everyNodeRefusesWhatIsBelowTheFloorButBackupsCanReadIt() async throws {
+        let (world, first) = try await make()
+        let shop = try await World(world.model).shop
+        let (old, floor) = (try await shop.put("a"), try await shop.put("a", "2"))
+        let last = try await shop.put("a", "3")
+        expect(try await code { try await first.limited(to: b("a")).compact(to: floor) } == .outsidePrefix)
+        await #expect(throws: FutureRevisionError()) { try await first.compact(to: Timestamp(last.rawValue + 1)) }
+        expect(try await first.compact(to: floor) == last)
+        await #expect(throws: CompactedError(floor: floor)) { try await shop.compact(to: floor) }
+        await #expect(throws: CompactedError(floor: floor)) { try await shop.value(at: old) }
+        await #expect(throws: CompactedError(floor: floor)) { try await shop.events(from: old) }
+        await #expect(throws: TransactionError.snapshotTooOld) { try await shop.keys.get(b("a"), at: old) }
+        await #expect(throws: TransactionError.snapshotTooOld) {
+            try await shop.revert(KeySelection(), to: old, cursor: nil, isPreview: false)
+        }
+        expect(try await code { try await shop.watch(KeySelection(), after: shop.cursor(at: old)) } == .cursorExpired)
+        expect(try await shop.value(at: floor) == "2")
+        expect(try await shop.events(from: floor) == ["a=2", "a=3"])
+        expect(try await world.service.database.snapshot(at: old).get(shop.scope.stored(b("a")))?.version == old)
+    }
+
+    @Test func previousRecordsTakeOneReadAndAreLimitedInSize() async throws {
+        let (world, shop) = try await make()
+        try await shop.put("a", "0")
+        for key in 0..<6 { try await shop.put("large\(key)", String(repeating: "x", count: 1_000_000)) }
+        var watch = try await shop.watch(KeySelection(), from: nil, shop.present(), in: nil)
+        for (key, value) in [("a", "1"), ("b", "2"), ("a", "3"), ("b", "4")] { try await shop.put(key, value) }
+        for key in 0..<6 { try await shop.keys.delete(b("large\(key)")) }
+        let commits = try await watch.nextEnvelopes(wait: .zero).commits
+        let trips = try await world.model.trips {
+            let previous = try await shop.previousRecords(of: commits[..<4]) { _ in }
+            #expect(previous.map { $0[0].map { text($0.value) } } == ["0", nil, "1", "2"])
+        }
+        #expect(trips.count == 1)
+        var reserved = 0
+        let large = try await shop.previousRecords(of: commits[4...]) { reserved += $0 }
+        #expect(large.map { $0[0]?.value.count } == Array(repeating: 1_000_000, count: 4) && reserved > 4_000_000)
+    }
+
+    /// The model's clock stands still, so no wait ends by itself.
+    @Test func progressFollowsTheEventsAndWakesIdleWatches() async throws {
+        let (_, shop) = try await make()
+        let (group, log) = (WatchGroup(), Log())
+        try await withThrowingTaskGroup(of: Void.self) { tasks in
+            for key in ["a", "idle", "other"] {
+                let opened = try await shop.watch(KeySelection(key: b(key)), from: nil, shop.present(), in: group)
+                tasks.addTask {
+                    var watch = opened
+                    while !Task.isCancelled {
+                        let texts = try await watch.next(wait: .seconds(30)).texts
+                        log.events.withLock { $0 += texts }
+                    }
+                }
+            }
+            var latest = try await shop.put("a", "0")
+            for round in 0..<20 {
+                try await group.reportProgress(of: shop) { revision in
+                    #expect(revision == latest)
+                    latest = try await shop.put("a", "\(round + 1)")
+                    for _ in 0..<20 { await Task.yield() }
+                    expect(log.events.withLock { $0.last } == "a=\(round)")
+                }
+            }
+            tasks.cancelAll()
+        }
+    }
+
+    private final class Log: Sendable {
+        let events = Mutex<[String]>([])
+    }
+}
+
+extension NamespaceView {
+    fileprivate func value(at revision: Timestamp) async throws -> String? {
+        try await snapshot(atRevision: revision, present()).get(scope.stored(b("a"))).map(scope.plain)?.text
+    }
+
+    fileprivate func events(from revision: Timestamp) async throws -> [String] {
+        var watch = try await watch(KeySelection(), from: revision, present(), in: nil)
+        return try await watch.next(wait: .zero).texts + watch.next(wait: .zero).texts
+    }
+}

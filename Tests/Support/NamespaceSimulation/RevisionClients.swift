@@ -1,0 +1,153 @@
+internal import KVService
+internal import KVStore
+internal import Simulation
+internal import Synchronization  // impure: locks only
+
+/// Clients of a namespace with key metadata, which use it as the etcd gateway does. They check that:
+///
+/// - no revision goes back, on any node
+/// - a revision always has the same keys, until it is compacted; then it is refused
+/// - a report of progress is neither early nor late; see ``RevisionStream``
+final class RevisionClients: Sendable {
+    private struct State {
+        var namespace: UInt64?
+        /// The greatest revision, and the greatest floor, that a node has reported.
+        var latest = Timestamp.zero
+        var floor = Timestamp.zero
+        var revisions: [Timestamp] = []
+        /// Never iterated.
+        var contents: [Timestamp: [KeyRecord]] = [:]
+    }
+
+    static let keys = ["a/0", "a/1", "b/0", "b/1"].map { Array($0.utf8) }
+    private static let name = "records"
+
+    let connection: SimulatedConnection
+    private let state = Mutex(State())
+
+    init(_ connection: SimulatedConnection) { self.connection = connection }
+
+    /// Keys of the store that divide the namespace.
+    var cuts: [[UInt8]] {
+        guard let id = state.withLock({ $0.namespace }) else { return [] }
+        return ([[]] + Self.keys.dropFirst().map { [1] + $0 } + [[3]]).map { Self.root(of: id) + $0 }
+    }
+
+    var latest: Timestamp { state.withLock { $0.latest } }
+
+    func run() async throws {
+        try await connection.persist { try await create() }
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            let pause = connection.pick([100, 400, 2_000])
+            group.addTask { try await self.repeating(upTo: pause) { view, _ in try await self.write(view) } }
+            for _ in 0..<2 {
+                group.addTask { try await self.repeating(upTo: 600) { view, _ in try await self.read(view) } }
+            }
+            group.addTask { try await self.repeating(upTo: 4_000) { view, _ in try await self.compact(view) } }
+            group.addTask { try await self.repeating(upTo: 800) { try await RevisionStream(self, $0, $1).run() } }
+            for try await _ in group {}
+        }
+    }
+
+    private func create() async throws {
+        try await connection.call { node in
+            do {
+                _ = try await node.service.create(Self.name, hasKeyMetadata: true)
+            } catch let error as ServiceError where error.code == .namespaceExists {}
+            let id = try await node.service.namespace(Self.name).id
+            self.state.withLock { $0.namespace = id.rawValue }
+        }
+    }
+
+    private func repeating(
+        upTo pauseMilliseconds: Int,
+        _ body: @escaping @Sendable (NamespaceView, SimulatedNode) async throws -> Void
+    ) async throws {
+        while connection.isFaultPhase {
+            try? await connection.call { node in
+                do {
+                    try await body(node.service.open(Self.name), node.host)
+                } catch is FutureRevisionError {
+                    self.connection.cluster.fail("a revision that was reported is now in the future")
+                }
+            }
+            try await connection.pause(upTo: pauseMilliseconds)
+        }
+    }
+
+    // MARK: Requests
+
+    private func write(_ view: NamespaceView) async throws {
+        let (before, keys) = (latest, Self.keys.filter { _ in connection.percent(40) })
+        let deletes = connection.percent(40)
+        let (hasWrites, timestamp) = try await view.transact(bytes: 0) { transaction in
+            for key in keys {
+                if !deletes {
+                    _ = try await transaction.put(Array("\(before)".utf8), at: key, lease: nil)
+                } else if let record = try await transaction.get(key) {
+                    try transaction.delete(record)
+                }
+            }
+            return transaction.hasWrites
+        }
+        note(hasWrites ? timestamp : try await view.revision(at: timestamp), after: before)
+    }
+
+    private func read(_ view: NamespaceView) async throws {
+        let present = try await present(of: view)
+        _ = try await records(of: view, at: present.revision, present)
+        _ = try await records(of: view, at: pastRevision(upTo: present), present)
+    }
+
+    private func compact(_ view: NamespaceView) async throws {
+        let revision = pastRevision(upTo: try await present(of: view))
+        let (before, floor) = state.withLock { ($0.latest, $0.floor) }
+        note(try await view.compact(to: revision), after: before)
+        if revision <= floor { connection.cluster.fail("the compaction to \(revision) succeeded after \(floor)") }
+        state.withLock { $0.floor = max($0.floor, revision) }
+        connection.cluster.count("compactions")
+        if (try? await view.snapshot(atRevision: Timestamp(revision.rawValue - 1), view.present())) != nil {
+            connection.cluster.fail("a revision below the floor \(revision) is readable")
+        }
+    }
+
+    // MARK: Checks
+
+    func present(of view: NamespaceView) async throws -> Present {
+        let before = latest
+        let present = try await view.present()
+        note(present.revision, after: before)
+        return present
+    }
+
+    /// - Parameter before: ``latest`` when the request began.
+    func note(_ revision: Timestamp, after before: Timestamp) {
+        if revision < before { connection.cluster.fail("the revision went back from \(before) to \(revision)") }
+        state.withLock { state in
+            if revision > state.latest { state.revisions.append(revision) }
+            state.latest = max(state.latest, revision)
+        }
+    }
+
+    func pastRevision(upTo present: Present) -> Timestamp {
+        min(present.revision, connection.pick(state.withLock { Array($0.revisions.suffix(6)) }))
+    }
+
+    /// Reads all keys at a revision, and compares them with earlier reads.
+    func records(of view: NamespaceView, at revision: Timestamp, _ present: Present) async throws -> [KeyRecord] {
+        let base = Self.root(of: view.namespace.id.rawValue) + [1]
+        let entries = try await view.snapshot(atRevision: revision, present).get(Self.keys.map { base + $0 })
+        let records = try zip(Self.keys, entries).compactMap { key, entry in
+            try entry.map { try KeyRecord(key: key, $0) }
+        }
+        let earlier = state.withLock { $0.contents.updateValue(records, forKey: revision) }
+        if earlier ?? records != records || records.contains(where: { $0.modified > revision }) {
+            connection.cluster.fail("the keys of the revision \(revision) have changed")
+        }
+        return records
+    }
+
+    private static func root(of namespace: UInt64) -> [UInt8] {
+        [KeySpace.namespaces] + withUnsafeBytes(of: namespace.bigEndian) { Array($0) }
+    }
+}
