@@ -17,8 +17,8 @@ class Application:
         self.client = Client(cluster, secret)
 
     @classmethod
-    def create(cls, cluster, name):
-        cluster.operator.must("POST", "/v1/namespaces", {"name": name})
+    def create(cls, cluster, name, **members):
+        cluster.operator.must("POST", "/v1/namespaces", {"name": name} | members)
         key = {"name": name, "namespace": name, "scopes": ["read", "write"]}
         return cls(cluster, name, cluster.operator.must("POST", "/v1/api-keys", key)["secret"])
 
