@@ -301,7 +301,7 @@ let releaseClients: [Target] = [
 let tests: [Target] = [
     .tests("Raft", ["RaftHarness", "RaftScripts"], exclude: ["Scripts"]),
     .tests("KVStore", ["KVStoreHarness", "TestTier"]),
-    .tests("KVService", ["KVService", "ModelStore"]),
+    .tests("KVService", ["KVService", "ModelStore", "Raft"]),
     .tests("TransactionExplorer", ["TransactionExplorer"]),
     .tests("Simulation", ["KVStoreHarness", "NamespaceSimulation", "SimulationTestSupport", "TestTier"]),
     .tests("Node", ["GalaNode"]),

@@ -71,7 +71,7 @@ public struct Transaction: Sendable {
 
     public mutating func check(isEmpty range: KeyRange) { append(range.members + ["empty": true], to: "checks") }
 
-    /// Requires that no key of a range was written or deleted after a timestamp.
+    /// Requires that a range has the same keys, with the same versions, as at a timestamp.
     public mutating func check(_ range: KeyRange, unchangedSince timestamp: Timestamp) {
         append(range.members + ["unchangedSince": timestamp], to: "checks")
     }

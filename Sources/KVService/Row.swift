@@ -37,6 +37,7 @@ protocol EntrySource {
     func scan(_ range: KeyRange, limit: Int) async throws(TransactionError) -> EntryPage
     func get(_ keys: [[UInt8]], valueBytes: Int) async throws(TransactionError) -> [StoredEntry?]
     func scan(_ range: KeyRange, _ limit: ScanLimit) async throws(TransactionError) -> EntryPage
+    func scan(_ ranges: [KeyRange], _ limit: ScanLimit) async throws(TransactionError) -> [EntryPage]
     func size(of range: KeyRange) async throws(TransactionError) -> RangeSize
 }
 

@@ -47,6 +47,17 @@ import Testing
         #expect(text == "a=1" && pool.held(by: id) == 0)
     }
 
+    @Test func aTransactionReturnsTheMemoryOfItsReadsBeforeItCommits() async throws {
+        let (world, shop) = try await World.make()
+        var request = TransactionRequest()
+        request.rangeReads = [(KeySelection(), 1)]
+        var held: [Int] = []
+        _ = try await shop.keys.execute(request) { _ in
+            held.append(world.service.shared.pools.reads.held(by: shop.namespace.id))
+        }
+        #expect(held == [0])
+    }
+
     @Test func oneNamespacesWatchesLeaveWaitersForOthers() async throws {
         let (world, shop) = try await World.make { $0.maxWaiters = 9 }
         _ = try await world.service.create("other")

@@ -71,6 +71,55 @@ import Testing
         expect(try await shop.keys.get(b("a1"), at: before) != nil)
     }
 
+    @Test func aWriteFollowsTheDeletionOfItsRange() async throws {
+        let (_, shop) = try await World.make()
+        try await shop.add(100, to: "c/n")
+        try await shop.put("c/v")
+        let result = try await shop.run { request in
+            request.rangeDeletions = [KeySelection(prefix: b("c/"))]
+            request.writes = [.init(key: b("c/n"), .add(.init(1, ceiling: 1))), .init(key: b("c/v"), .insert(b("2")))]
+        }
+        #expect(result.reads?.deleted == [2])
+        expect(try await shop.contents == "c/n=#1 c/v=2")
+    }
+
+    @Test(arguments: [false, true]) func roundTripsDoNotGrowWithTheOperations(hasKeyMetadata: Bool) async throws {
+        let world = World(ModelBackend())
+        _ = try await world.service.create("shop", hasKeyMetadata: hasKeyMetadata)
+        let shop = try await world.shop
+        try await shop.put(count: 50, prefix: "a")
+        let (lease, since) = (try await shop.grant(), try await world.now)
+        func trips(_ count: Int) async throws -> Int {
+            func ranges(_ prefix: String) -> [KeySelection] {
+                (0..<count).map { KeySelection(key: b("\(prefix)\($0)")) }
+            }
+            return try await world.model.trips {
+                try await shop.run { request in
+                    request.reads = (0..<count).map { b("a\($0)") }
+                    request.rangeReads = ranges("a").map { ($0, 9) }
+                    request.rangeChecks = ranges("a").map { ($0, .isUnchanged(since: since)) }
+                    request.rangeChecks += ranges("b").map { ($0, .isEmpty) }
+                    request.rangeDeletions = ranges("c")
+                    request.writes = (0..<count).map { .init(key: b("d\($0)"), .put([]), lifetime: .lease(lease)) }
+                }
+            }.count
+        }
+        let (few, many) = (try await trips(5), try await trips(50))
+        #expect(many <= few)
+    }
+
+    @Test func largeValuesAmongManyReadsAreWholeUpToTheLimit() async throws {
+        let (_, shop) = try await World.make()
+        let value = [UInt8](repeating: 1, count: 100_000)
+        try await shop.keys.put(value, at: b("7"))
+        let keys = (0..<99).map { b("\($0)") }
+        let reads = try await shop.run { ($0.reads, $0.rangeReads) = (keys, keys.map { (KeySelection(key: $0), 1) }) }
+            .reads
+        expect(reads?.entries[7]?.content == .bytes(value))
+        expect(reads?.ranges[7].items.map(\.entry.content) == [.bytes(value)])
+        expect(try await code { try await shop.run { $0.reads = keys.map { _ in b("7") } } } == .tooMuchRead)
+    }
+
     // MARK: Export, import and revert
 
     @Test func anExportOmitsTemporaryKeysAndAnImportKeepsTypes() async throws {

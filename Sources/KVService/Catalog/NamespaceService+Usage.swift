@@ -50,7 +50,8 @@ extension NamespaceService {
         usage.markOutcomes(of: usage)
         if let previous = stored[0] { usage.markOutcomes(of: try NamespaceUsage(previous)) }
         let level = database.level
-        try await snapshot.scanPages(layout.all, limit: Self.scanEntries) { page in
+        try await snapshot.scanPages(layout.all, limit: Self.scanEntries, valueBytes: TransactionRecord.maxHeaderBytes)
+        { page in
             try Task.checkCancellation()
             var expired: [EntryPage.Entry] = []
             for item in page {

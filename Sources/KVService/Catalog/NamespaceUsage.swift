@@ -60,7 +60,7 @@ package struct NamespaceUsage: Hashable, Sendable {
 
     /// Adds a row of the scan. The marks must be set.
     mutating func count(_ item: EntryPage.Entry, of table: NamespaceKeys.Table?, level: FeatureLevel) {
-        let bytes = Int64(item.key.count - NamespaceKeys.headerBytes + item.entry.valueBytes + Self.rowBytes)
+        let bytes = Int64(item.key.count - NamespaceKeys.headerBytes + item.entry.storedBytes + Self.rowBytes)
         let settled = item.entry.version <= marks[0].timestamp ? bytes : 0
         if table == .transactions, level >= .outcomeQuotas {
             outcomes.liveBytes += bytes

@@ -136,6 +136,8 @@ extension KeyStore {
     private func reads(of plan: TransactionPlan, committedAt: Timestamp) async throws -> TransactionResult.Reads? {
         // Retries over the operators' keys were released without reads.
         guard let view else { return nil }
+        let share = await plan.reserveRead()
+        defer { withExtendedLifetime(share) {} }
         do {
             try view.checkHistory(at: committedAt)
             return try await plan.read(from: database.snapshot(at: Timestamp(committedAt.rawValue - 1))).reads

@@ -133,9 +133,7 @@ extension NamespaceView {
                 for item in batch {
                     let key = try scope.stored(item.key)
                     switch item.content {
-                    case .bytes(let value):
-                        let change = try await scope.stored(.put(value), at: key, in: transaction)
-                        try TransactionPlan.apply(change, to: key, in: transaction)
+                    case .bytes(let value): try await scope.write(.put(value), at: key, in: transaction)
                     case .counter(let sum): try transaction.add(sum &- (await transaction.counter(key)), to: key)
                     }
                 }

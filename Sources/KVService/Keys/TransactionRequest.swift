@@ -51,7 +51,7 @@ package struct TransactionRequest: Sendable {
     package var rangeChecks: [(keys: KeySelection, condition: RangeCondition)] = []
     /// Each token must hold its lock at the commit.
     package var lockChecks: [(name: [UInt8], token: Timestamp)] = []
-    /// A write to a key of such a range takes precedence.
+    /// They take effect before the writes.
     package var rangeDeletions: [KeySelection] = []
     /// At most one for a key.
     package var writes: [Write] = []

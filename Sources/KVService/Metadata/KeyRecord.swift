@@ -69,23 +69,29 @@ extension KeyScope {
         return StoredEntry(.bytes(Array(row.dropFirst(KeyRecord.envelopeBytes))), version: entry.version)
     }
 
-    /// Returns the stored form of a change. To put a value in an envelope, the transaction reads the key.
-    func stored(
+    /// Adds a change to a transaction, with its value in an envelope if the namespace has them.
+    func write(
         _ change: TransactionDraft.Change.Kind,
         at row: [UInt8],
         lifetime: KeyLifetime = .permanent,
         in transaction: Transaction
-    ) async throws -> TransactionDraft.Change.Kind {
-        guard hasEnvelopes else { return change }
+    ) async throws {
         let lease: LeaseID? = if case .lease(let id) = lifetime { id } else { nil }
+        func stored(_ value: [UInt8], after previous: KeyRecord? = nil) throws -> [UInt8] {
+            hasEnvelopes
+                ? try KeyRecord.envelope(value, after: previous, lease: lease, level: transaction.level) : value
+        }
         switch change {
+        case .put(let value) where !hasEnvelopes: transaction.put(value, at: row)
+        case .put(let value) where transaction.level >= .countedPuts: transaction.putCounted(try stored(value), at: row)
         case .put(let value):
-            let previous = try await transaction.get(row).map { try KeyRecord(key: [], $0) }
-            return .put(try KeyRecord.envelope(value, after: previous, lease: lease, level: transaction.level))
-        case .insert(let value):
-            return .insert(try KeyRecord.envelope(value, after: nil, lease: lease, level: transaction.level))
-        case .delete: return .delete
-        case .add: throw noCounters(at: row)
+            let previous = try await transaction.get([row], valueBytes: KeyRecord.envelopeBytes)[0]
+            transaction.put(try stored(value, after: previous.map { try KeyRecord(key: [], $0) }), at: row)
+        case .insert(let value): try transaction.insert(stored(value), at: row)
+        case .delete: transaction.delete(row)
+        case .add(let addition):
+            if hasEnvelopes { throw noCounters(at: row) }
+            try transaction.add(addition.delta, to: row, floor: addition.floor, ceiling: addition.ceiling)
         }
     }
 

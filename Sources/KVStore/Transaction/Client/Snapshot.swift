@@ -62,6 +62,11 @@ public struct Snapshot: Sendable {
         try await backend.scan(range, at: timestamp, limit: limit, patience: Self.patience)
     }
 
+    /// Returns a page of each range in one round trip, without using the read cache.
+    package func scan(_ ranges: [KeyRange], _ limit: ScanLimit) async throws(TransactionError) -> [EntryPage] {
+        try await backend.scan(ranges, at: timestamp, limit: limit, patience: Self.patience)
+    }
+
     /// Counts the entries of a range at its partitions.
     package func size(of range: KeyRange) async throws(TransactionError) -> RangeSize {
         var size = RangeSize()

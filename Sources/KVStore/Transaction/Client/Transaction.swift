@@ -113,6 +113,24 @@ public final class Transaction {
         precondition(!limit.isReversed, "a transaction scans forwards")
         let start = try await begin().timestamp
         let page = try await backend.scan(range, at: start, limit: limit, patience: backend.remaining(until: deadline))
+        return accept(page, of: range, limit)
+    }
+
+    /// Returns a page of each range in one round trip.
+    package func scan(_ ranges: [KeyRange], _ limit: ScanLimit) async throws(TransactionError) -> [EntryPage] {
+        precondition(!limit.isReversed, "a transaction scans forwards")
+        let start = try await begin().timestamp
+        let pages = try await backend.scan(
+            ranges,
+            at: start,
+            limit: limit,
+            patience: backend.remaining(until: deadline)
+        )
+        return zip(ranges, pages).map { accept($1, of: $0, limit) }
+    }
+
+    /// Adds a page to the read set, and returns it with the transaction's own writes.
+    private func accept(_ page: EntryPage, of range: KeyRange, _ limit: ScanLimit) -> EntryPage {
         let seen = KeyRange(range.lower, page.next ?? range.upper)
         noteRead(of: seen)
         return merge(page, in: seen).projected(by: limit)
