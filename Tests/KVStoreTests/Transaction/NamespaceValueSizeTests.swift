@@ -6,7 +6,7 @@ import Testing
 @testable import KVStoreHarness
 
 /// The larger values of namespaces.
-@Suite struct LargeValueTests {
+@Suite struct NamespaceValueSizeTests {
     private let largest = [UInt8](repeating: 7, count: TransactionLimits.largeValueBytes)
 
     @Test func onlyNamespacesHaveThem() throws {
