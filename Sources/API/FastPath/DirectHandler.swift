@@ -93,7 +93,7 @@ struct DirectClient {
     private var token: VerifiedToken?
     private var idGenerator = RequestIDGenerator()
     var origin = DirectOrigin()
-    var channel: (any Channel)?
+    var channel: (any NIOCore.Channel)?
 
     /// The `Authorization` value that the next request is likely to repeat, including the trailing CRLF.
     var authorization: [UInt8] { token?.field ?? [] }
