@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the key-value service beside etcd through gRPC: puts and gets, watches, locks, and memory.
+"""Measures the key-value service beside etcd through gRPC: puts and gets, a queue, watches, locks, and memory.
 
 The program in kvload/ sends the same load to both, through Go's HTTP client and etcd's own. Each system has three
 nodes. The systems alternate, and the one that waits is idle; the tables show medians over the rounds. Memory is
@@ -28,7 +28,7 @@ from clusters import untyped_donations, untyped_peers
 
 FIRST_PORT = 27_700
 PROGRAM = peers.ROOT / ".build/kvload/kvload"
-PARTS = ("keys", "watch", "locks", "memory")
+PARTS = ("keys", "queue", "watch", "locks", "memory")
 # The first byte of the namespaces' rows, and of the operators' keys.
 NAMESPACE_KEYS, OPERATOR_KEYS = "04", "01"
 
@@ -45,8 +45,11 @@ class Target:
     token: str = ""
     keys: str = NAMESPACE_KEYS
 
+    def variant(self, label: str, *flags: str) -> "Target":
+        return dataclasses.replace(self, label=f"{self.label}, {label}", flags=(*self.flags, *flags))
+
     def through_follower(self) -> "Target":
-        return dataclasses.replace(self, label=f"{self.label}, through a follower", flags=(*self.flags, "-node=1"))
+        return self.variant("through a follower", "-node=1")
 
     def endpoints(self) -> str:
         is_gala = isinstance(self.peer, Gala)
@@ -150,21 +153,34 @@ class Measurement:
         untyped_donations.table(head, rows, {title})
 
     def keys(self, targets: list[Target]) -> None:
-        variants = []
-        for target in targets:
+        clients, seconds = self.options.clients, self.options.seconds
+        at_leader, others = [], []
+        # The ratios are to etcd on one connection, where it is fastest.
+        for target in targets[::-1]:
+            self.run(target, "fill", clients, 0)
             if isinstance(target.peer, Gala):
                 flags = ("-system=gala", "-root=/v1")
-                variants += [Target("Gala, /v1/kv", target.peer, flags, target.peer.token, OPERATOR_KEYS)]
-                variants += [dataclasses.replace(target, label="Gala, namespace")]
-                variants += [target.through_follower()]
+                operator = Target("Gala, /v1/kv", target.peer, flags, target.peer.token, OPERATOR_KEYS)
+                self.run(operator, "fill", clients, 0)
+                at_leader += [target]
+                others += [target.through_follower(), operator]
             else:
-                variants += [target, Target("etcd, one connection", target.peer, (*target.flags, "-shared"))]
-                variants += [target.through_follower()]
-        for target in variants:
-            if not {"-shared", "-node=1"} & set(target.flags):
-                self.run(target, "fill", self.options.clients, 0)
+                shared = target.variant("one connection", "-shared")
+                at_leader += [shared, target]
+                others += [shared.through_follower()]
         for workload in ("get", "put"):
-            self.compare(workload, variants, workload, self.options.clients, self.options.seconds)
+            self.compare(workload, at_leader + others, workload, clients, seconds)
+        self.compare("put to one key", at_leader, "hot", clients, seconds)
+
+    def queue(self, targets: list[Target]) -> None:
+        """Both keep the deleted keys. A new queue shows what etcd would reach after a compaction."""
+        jobs = self.options.jobs
+        used = [target.variant(f"after {jobs:,} jobs", f"-jobs={jobs}") for target in targets[::-1]]
+        for target in used:
+            # The duration only extends the timeout.
+            self.run(target, "age", 8, jobs / 2_000)
+        new = [target.variant("a new queue", "-queue=new") for target in targets[::-1]]
+        self.compare("add a job and take the first", used + new, "queue", 1, self.options.seconds)
 
     def watch(self, targets: list[Target]) -> None:
         title = f"a write to {self.options.watchers:,} watchers; CPU for each delivery, with connecting"
@@ -200,11 +216,13 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--rounds", type=int, default=3, help="runs of each workload on each system")
     parser.add_argument("--seconds", type=float, default=5, help="duration of a run; twice that for watchers")
     parser.add_argument("--clients", type=int, default=64, help="concurrent writers or readers")
+    parser.add_argument("--jobs", type=int, default=1_000_000, help="jobs that the queue has had; a multiple of 100")
     parser.add_argument("--watchers", type=int, default=1_000, help="watchers of one key")
     parser.add_argument("--leases", type=int, default=10_000, help="leases, and watches, for the memory")
     parser.add_argument("--hold", type=int, default=25, help="seconds for which they are kept; the TTL is 4/5 of it")
     options = parser.parse_args()
-    for name, least in {"rounds": 1, "seconds": 0.1, "clients": 1, "watchers": 1, "leases": 1, "hold": 3}.items():
+    minima = {"rounds": 1, "seconds": 0.1, "clients": 1, "jobs": 100, "watchers": 1, "leases": 1, "hold": 3}
+    for name, least in minima.items():
         if getattr(options, name) < least:
             parser.error(f"--{name} must be at least {least}")
     return options
@@ -222,8 +240,8 @@ def main() -> None:
         print(f"etcd {untyped_peers.Etcd().version()}")
     print(f"medians (and extremes) of {options.rounds} runs of {options.seconds:g} s; ratios are to the first row")
     measurement = Measurement(options)
-    # The puts come last, because their garbage keeps the nodes busy afterwards.
-    parts = [getattr(measurement, name) for name in ("watch", "locks", "keys") if name in options.only]
+    # The writes come last, because their garbage keeps the nodes busy afterwards.
+    parts = [getattr(measurement, name) for name in ("watch", "locks", "keys", "queue") if name in options.only]
     with contextlib.ExitStack() as stack:
         targets = [stack.enter_context(start()) for start in systems if parts]
         for part in parts:

@@ -46,14 +46,14 @@ var (
 var systems = map[string]func(address string) client{"gala": newGala, "etcd": newEtcd, "gateway": newGateway}
 
 var workloads = map[string]func() figures{
-	"fill": fill, "put": puts, "get": gets, "watch": watchers, "lock": handovers, "hold": hold,
+	"fill": fill, "put": puts, "hot": putsToOneKey, "get": gets, "watch": watchers, "lock": handovers, "hold": hold,
 }
 
 func main() {
 	flag.Parse()
 	workload := workloads[flag.Arg(0)]
 	if workload == nil || *endpoints == "" || systems[*system] == nil {
-		fail("usage: kvload -system gala|etcd|gateway -endpoints LIST [options] fill|put|get|watch|lock|hold")
+		fail("usage: kvload -system gala|etcd|gateway -endpoints LIST [options] fill|put|hot|get|age|queue|watch|lock|hold")
 	}
 	// The nodes need the processor more than this program needs a small heap.
 	debug.SetGCPercent(400)

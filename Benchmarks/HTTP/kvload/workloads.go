@@ -28,6 +28,8 @@ func fill() figures {
 
 func puts() figures { return saturate(func(c client, key string) { c.put(key, filler, 0) }) }
 
+func putsToOneKey() figures { return saturate(func(c client, _ string) { c.put("hot", filler, 0) }) }
+
 func gets() figures {
 	return saturate(func(c client, key string) {
 		if c.get(key) != filler {
