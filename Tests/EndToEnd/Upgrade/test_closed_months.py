@@ -3,6 +3,7 @@
 import pytest
 from Books.site_charity import NODE_SETTINGS, SiteCharity
 from harness import Cluster, Sandbox, check, wait_for
+from Upgrade.test_rolling_upgrade import feature_level
 
 CLOSING_LEVEL = 4
 
@@ -15,10 +16,10 @@ def await_backfills(cluster):
 
 
 def test_a_closed_month_keeps_its_bytes_and_the_bank_account_is_corrected(own_host, options):
-    old = [options.old, *options.via][-1]
+    old = next((each for each in [options.old, *options.via] if feature_level(own_host, each) == CLOSING_LEVEL), None)
+    if not old:
+        pytest.skip("these releases close no months, or book the payouts themselves")
     cluster = Cluster(own_host, size=1, programs=old).configure(NODE_SETTINGS, sandbox=Sandbox(own_host)).bootstrap()
-    if cluster.operator.must("GET", "/v1/cluster").get("level", 1) != CLOSING_LEVEL:
-        pytest.skip("this release closes no months, or books the payouts itself")
     await_backfills(cluster)
     charity = SiteCharity(cluster)
     charity.own_site()

@@ -19,7 +19,7 @@ def sell_tickets(charity):
     download(charity.donor, sale + "/receipt")
 
 
-def issue(charity):
+def issue(charity, level):
     """Returns the readers and paths of its documents."""
     donation = f"/v1/donations/{charity.give(25000)}"
     download(charity.donor, donation + "/receipt")
@@ -38,8 +38,11 @@ def issue(charity):
     assert sorted(each["kind"] for each in register) == ["donation", "donation", "offline-gift", "statement", "tickets"]
     papers = [f"{charity.api}/receipts/{each['number']}/paper" for each in register]
     if charity.country == "GB":
-        home = {"firstName": "Mr & Mrs", "lastName": "Lee", "street": "2", "town": "Bath", "postalCode": "BA1"}
-        declaration = {"donorId": cheque["contactId"], "details": home | {"country": "Somerset"}}
+        home = {"firstName": "Ann", "lastName": "Lee", "street": "2 Mill Lane", "town": "Bath", "postalCode": "BA1 1AA"}
+        if level == REGISTER_LEVEL:
+            # Later releases would hold this gift back from the claim.
+            home |= {"firstName": "Mr & Mrs", "street": "2", "postalCode": "BA1", "country": "Somerset"}
+        declaration = {"donorId": cheque["contactId"], "details": home}
         aid = charity.api + "/gift-aid"
         charity.post(aid + "/declarations", declaration | {"madeOn": str(RECENTLY), "from": str(RECENTLY)})
         wait_for(lambda: len(charity.owner.must("GET", aid + "/next-claim")["gifts"]) == 2, "both declarations")
@@ -51,10 +54,11 @@ def issue(charity):
 def test_issued_documents_keep_their_bytes(own_host, options):
     old = [options.old, *options.via][-1]
     cluster = Cluster(own_host, size=1, programs=old).configure(NODE_SETTINGS, sandbox=Sandbox(own_host)).bootstrap()
-    if cluster.operator.must("GET", "/v1/cluster").get("level", 1) < REGISTER_LEVEL:
+    level = cluster.operator.must("GET", "/v1/cluster").get("level", 1)
+    if level < REGISTER_LEVEL:
         pytest.skip("this release has no register")
     await_backfills(cluster)
-    issued = [each for country in CHARITIES for each in issue(Charity(cluster, country))]
+    issued = [each for country in CHARITIES for each in issue(Charity(cluster, country), level)]
     originals = [download(*each) for each in issued]
 
     def changed():
