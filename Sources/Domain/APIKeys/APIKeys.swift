@@ -74,8 +74,6 @@ package struct APIKeys: Sendable {
             try await txn.remove(key)
             try await RevocationLog.append(revocation, txn)
             try await record(.keyRevoked, of: key, by: actor, txn)
-            // An application that fills the disks must not make its key irrevocable.
-            txn.allowDiskReserve()
         }
         return revocation
     }

@@ -22,6 +22,7 @@ extension Meetings {
         guard actor.isAdmin else { throw DomainError.forbidden }
         try services.database.level.requireMeetingRevisions()
         _ = try await services.database.transact { txn in
+            txn.allowDiskReserve()
             let old = try await txn.meeting(id).record
             var meeting = old
             meeting.isHidden = isHidden

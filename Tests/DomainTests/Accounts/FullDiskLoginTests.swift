@@ -7,7 +7,7 @@ import Testing
 @testable import DomainAccounts
 
 @Suite struct FullDiskLoginTests {
-    @Test func onlyAdminsLogInButEverybodyLogsOut() async throws {
+    @Test func onlyAdminsLogInButAccessCanBeTakenAway() async throws {
         let fixture = Fixture()
         let admin = try await fixture.user("amelie", roles: .admin).record.id
         let donor = try await fixture.user("berta").record.id
@@ -24,5 +24,7 @@ import Testing
         }
         try await accounts.endSession(earlier.session, of: donor)
         expect(try await !accounts.holds(earlier.session, of: donor, epoch: earlier.epoch))
+        _ = try await accounts.block(donor, Actor(user: admin, roles: .admin))
+        expect(try await accounts.isBlocked(donor))
     }
 }

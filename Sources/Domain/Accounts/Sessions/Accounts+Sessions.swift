@@ -133,7 +133,6 @@ extension Accounts {
     public func endSession(_ session: SessionID, of user: UserID) async throws -> Revocation {
         let revocation = Revocation.session(session, of: user)
         _ = try await services.database.transact { transaction in
-            transaction.allowDiskReserve()
             let key = DomainKey.session(session, of: user)
             guard try await transaction.get(key.bytes) != nil else { return }
             transaction.delete(key)
@@ -149,8 +148,7 @@ extension Accounts {
     public func endSessions(of user: UserID, _ actor: Actor) async throws -> Revocation {
         try actor.require(.admin)
         return try await services.database.transact { transaction in
-            transaction.allowDiskReserve()
-            return try await Self.endSessions(of: user, try await Self.credentials(user, transaction), transaction)
+            try await Self.endSessions(of: user, try await Self.credentials(user, transaction), transaction)
         }.value
     }
 

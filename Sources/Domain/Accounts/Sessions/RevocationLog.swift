@@ -17,8 +17,9 @@ public struct RevocationLog: Sendable {
 
     private static func shard(_ number: UInt16) -> DomainKey { DomainKey(.revocations, in: Bucket(number)) }
 
-    /// Appends a revocation in the transaction that causes it.
+    /// Appends a revocation in the transaction that causes it. Full disks must not keep access open.
     package static func append(_ revocation: Revocation, _ transaction: Transaction) async throws {
+        transaction.allowDiskReserve()
         let now = try await transaction.now()
         let detail =
             switch revocation.scope {

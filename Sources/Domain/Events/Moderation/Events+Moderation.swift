@@ -57,6 +57,7 @@ extension Events {
                 let detail = "This site belongs to one charity, so another organizer's event must be closed first."
                 throw DomainError(.conflict, "other-organizers", detail)
             }
+            txn.allowDiskReserve()
             event.isHiddenItself = isHidden
             try await saveVisibility(of: &event, replacing: stored, in: txn)
             if event.isHiddenWithOrganization { return (event, nil) }
