@@ -14,7 +14,13 @@ extension RestoreInspector: NodeDiagnostics {
 extension NodeControl: NodeDiagnostics {
     func diagnostics() async -> [SetupCheck] {
         CertificateChecks(configuration: configuration, now: Date()).all + [SystemTimeZones.check, tableCheck]
-            + (await connectionChecks())
+            + (await connectionChecks()) + (await diskChecks())
+    }
+
+    /// The check of the peers reports a store that does not respond.
+    private func diskChecks() async -> [SetupCheck] {
+        let reports = await node.look(within: .seconds(2)) { DiskReport.notable($0) }
+        return (reports ?? []).map(\.check)
     }
 
     private var tableCheck: SetupCheck {

@@ -304,7 +304,7 @@ extension NodeControl {
         let entries: Int
         let damagedReplicas: Int
         let underreplicated: Int
-        let shedsWrites: Bool
+        let disk: [MetricFamily]
         let collectionBacklog: Int
         let clocks: [MetricFamily]
 
@@ -315,7 +315,7 @@ extension NodeControl {
             entries = loop.store.appliedEntries
             damagedReplicas = loop.store.recovery.failures.count
             underreplicated = MembersView(loop)?.underreplicated.count ?? 0
-            shedsWrites = loop.store.shedsWrites
+            disk = DiskReport(of: loop.node, loop)?.metrics ?? []
         }
     }
 
@@ -340,18 +340,12 @@ extension NodeControl {
                 value: Double(loopMetrics.underreplicated)
             ),
             MetricFamily(
-                "gala_disk_full",
-                .gauge,
-                help: "1 while this node rejects writes for lack of disk space.",
-                value: loopMetrics.shedsWrites ? 1 : 0
-            ),
-            MetricFamily(
                 "gala_gc_backlog_versions",
                 .gauge,
                 help: "Old versions written since the last complete collection pass began, where this node leads.",
                 value: Double(loopMetrics.collectionBacklog)
             ),
-        ] + loopMetrics.clocks + MetricFamily.ofTransactions(loopMetrics.transactions)
+        ] + loopMetrics.disk + loopMetrics.clocks + MetricFamily.ofTransactions(loopMetrics.transactions)
     }
 
     private func syncs(_ histogram: DurationHistogram) -> MetricFamily {

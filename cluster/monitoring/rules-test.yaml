@@ -16,6 +16,8 @@ tests:
       - {series: 'gala_replicas_damaged{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_engine_damaged_tables{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_disk_full{job="gala", instance="a"}', values: '0x300'}
+      - {series: 'gala_disk_level{job="gala", instance="a"}', values: '0x300'}
+      - {series: 'gala_disk_free_bytes{job="gala", instance="a"}', values: '8589934592x300'}
       - {series: 'gala_clock_unconfirmed{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_clock_skew_seconds{job="gala", instance="a"}', values: '-3x300'}
       - {series: 'gala_log_sync_seconds_bucket{job="gala", instance="a", le="0.065536"}', values: '0+1000x300'}
@@ -44,6 +46,8 @@ tests:
       - {eval_time: 2h, alertname: GalaPartitionsUnderreplicated}
       - {eval_time: 2h, alertname: GalaReplicasDamaged}
       - {eval_time: 2h, alertname: GalaTablesDamaged}
+      - {eval_time: 2h, alertname: GalaDiskLow}
+      - {eval_time: 2h, alertname: GalaDiskTight}
       - {eval_time: 2h, alertname: GalaDiskFull}
       - {eval_time: 2h, alertname: GalaClockUnconfirmed}
       - {eval_time: 2h, alertname: GalaClockSkew}
@@ -73,6 +77,8 @@ tests:
       - {series: 'gala_replicas_damaged{job="gala", instance="a"}', values: '1x300'}
       - {series: 'gala_engine_damaged_tables{job="gala", instance="a"}', values: '1x300'}
       - {series: 'gala_disk_full{job="gala", instance="a"}', values: '1x300'}
+      - {series: 'gala_disk_level{job="gala", instance="a"}', values: '2x300'}
+      - {series: 'gala_disk_free_bytes{job="gala", instance="a"}', values: '471859200x300'}
       - {series: 'gala_clock_unconfirmed{job="gala", instance="a"}', values: '1x300'}
       - {series: 'gala_clock_skew_seconds{job="gala", instance="a"}', values: '-120x300'}
       - {series: 'gala_log_sync_seconds_bucket{job="gala", instance="a", le="0.262144"}', values: '0+900x300'}
@@ -128,6 +134,16 @@ tests:
         exp_alerts:
           - exp_labels: {job: gala, instance: a, severity: critical}
             exp_annotations: {summary: 1 tables on a are damaged}
+      - eval_time: 2h
+        alertname: GalaDiskLow
+        exp_alerts:
+          - exp_labels: {job: gala, instance: a, severity: warning}
+            exp_annotations: {summary: a has 450MiB of disk space left}
+      - eval_time: 2h
+        alertname: GalaDiskTight
+        exp_alerts:
+          - exp_labels: {job: gala, instance: a, severity: critical}
+            exp_annotations: {summary: "a has no disk space for applications' new data"}
       - eval_time: 2h
         alertname: GalaDiskFull
         exp_alerts:

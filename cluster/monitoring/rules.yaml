@@ -55,6 +55,18 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} tables on {{ $labels.instance }} are damaged"
+      - alert: GalaDiskLow
+        expr: gala_disk_free_bytes and gala_disk_level >= 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of disk space left"
+      - alert: GalaDiskTight
+        expr: gala_disk_level == 2
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has no disk space for applications' new data"
       - alert: GalaDiskFull
         expr: gala_disk_full > 0
         for: 1m

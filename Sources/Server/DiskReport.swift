@@ -1,0 +1,59 @@
+import API
+import KVStore
+import Raft
+
+/// A node's free disk space, for `galactl doctor` and the metrics.
+struct DiskReport: Sendable {
+    let node: UInt64
+    let level: DiskLevel
+    /// Nil until it has been measured.
+    let freeBytes: Int?
+
+    var check: SetupCheck {
+        let space = freeBytes.map { " with \($0 >> 20) MiB free" } ?? ""
+        let finding = "node \(node) is at the level \(level)\(space)"
+        guard level > .ample else { return SetupCheck("disk-space", .ok, finding) }
+        let effect = level.refusedWrites.map { ", at which a majority would refuse \($0)" } ?? ""
+        let remedy = "free space or enlarge its disk; see \"Full disks\" in the manual"
+        return SetupCheck("disk-space", level < .reserve ? .warning : .failed, "\(finding)\(effect): \(remedy)")
+    }
+
+    var metrics: [MetricFamily] {
+        let levels = DiskLevel.allCases.map { "\($0.rawValue) \($0)" }.joined(separator: ", ")
+        return [
+            MetricFamily(
+                "gala_disk_full",
+                .gauge,
+                help: "1 while this node rejects writes for lack of disk space.",
+                value: level >= .reserve ? 1 : 0
+            ),
+            MetricFamily(
+                "gala_disk_level",
+                .gauge,
+                help: "The level of this node's free disk space: \(levels).",
+                value: Double(level.rawValue)
+            ),
+            MetricFamily(
+                "gala_disk_free_bytes",
+                .gauge,
+                help: "Free space on the disk of this node's data directory.",
+                samples: freeBytes.map { [MetricFamily.Sample(value: Double($0))] } ?? []
+            ),
+        ]
+    }
+}
+
+extension DiskReport {
+    /// Returns nil if the node has not reported recently.
+    init?(of node: NodeID, _ loop: StoreLoop) {
+        guard let level = loop.diskLevel(of: node) else { return nil }
+        self.init(node: node.rawValue, level: level, freeBytes: loop.freeBytes(of: node))
+    }
+
+    /// Returns this node's report, and those of the peers that need attention, which `doctor` may not be asking.
+    static func notable(_ loop: StoreLoop) -> [DiskReport] {
+        ([loop.node] + loop.peers).compactMap { DiskReport(of: $0, loop) }.filter {
+            $0.node == loop.node.rawValue || $0.level > .ample
+        }
+    }
+}

@@ -1,0 +1,113 @@
+"""Takes the disks of three nodes through the levels of free space, beside an application. Needs root, for tmpfs."""
+
+import re
+import shutil
+import time
+
+import pytest
+from harness import Client, wait_for
+from Namespaces.application import Application
+from Nodes.procedures import await_health, configure_three, mount_tmpfs
+
+MEBIBYTE = 1 << 20
+AMPLE_MEBIBYTES = 4096
+LEVELS = ("ample", "low", "tight", "reserve", "collecting", "spent", "full")
+
+
+@pytest.fixture(scope="module")
+def cluster(host):
+    cluster = configure_three(host)
+    if not all(mount_tmpfs(node, AMPLE_MEBIBYTES) for node in cluster):
+        pytest.skip("mounting a tmpfs needs root")
+    return cluster.bootstrap()
+
+
+@pytest.fixture(autouse=True)
+def space_afterwards(cluster):
+    yield
+    reach("ample", AMPLE_MEBIBYTES, *cluster)
+    await_health(cluster)
+
+
+def leave_free(node, size):
+    """Resizes the disk, because filling it would take memory."""
+    node.host.run(["mount", "-o", f"remount,size={shutil.disk_usage(node.data).used + size}", node.data])
+
+
+def metric(node, name):
+    found = re.search(rf"^{name} (\S+)", node.send("GET", "/metrics").text, re.MULTILINE)
+    return found and float(found[1])
+
+
+def reach(level, mebibytes, *nodes):
+    for node in nodes:
+        leave_free(node, mebibytes * MEBIBYTE)
+    wait_for(lambda: all(metric(node, "gala_disk_level") == LEVELS.index(level) for node in nodes), level)
+    # For the reports to reach the other nodes.
+    time.sleep(2)
+
+
+def applied(node):
+    """Returns the sum of the node's applied indexes, without the meta partition."""
+    partitions = node.cluster.operator.must("GET", "/v1/cluster", nodes=[node.id])["partitions"]
+    return sum(int(each["appliedIndex"]) for each in partitions if each.get("keys"))
+
+
+def use_every_node(app):
+    for node in app.cluster.nodes:
+        app.must("PUT", "/kv/color", b"blue", nodes=[node], final=[503, 504])
+        app.must("POST", "/leases", {"ttlSeconds": 600}, nodes=[node], final=[503, 504])
+
+
+def test_one_filling_disk_is_named_and_stops_nothing(cluster):
+    app, node = Application.create(cluster, "minority"), cluster[3]
+    for level, mebibytes, code in (("low", 1500, 0), ("tight", 450, 0), ("reserve", 220, 1), ("spent", 120, 1)):
+        reach(level, mebibytes, node)
+        use_every_node(app)
+        cluster.galactl("doctor", node=1, code=code, words=f"node 3 is at the level {level}")
+        assert metric(node, "gala_disk_free_bytes") / MEBIBYTE == pytest.approx(mebibytes, abs=40)
+    assert all(each["leader"] != "3" for each in cluster.operator.must("GET", "/v1/cluster")["partitions"])
+    before = applied(node)
+    use_every_node(app)
+    goal = applied(cluster[1])
+    assert applied(node) == before < goal
+    reach("ample", AMPLE_MEBIBYTES, node)
+    wait_for(lambda: applied(node) >= goal, "the node to catch up")
+
+
+def test_a_majority_refuses_new_data_and_keeps_its_promises(cluster):
+    app, ttl = Application.create(cluster, "majority"), 10
+    app.must("PUT", "/kv/old", b"1")
+    user = Client(cluster).sign_up("mallory")
+    kept, dropped = app.lease(ttl), app.lease(ttl)
+    token = app.lock("leader", kept)
+    app.must("PUT", f"/kv/instance?lease={dropped}", b"up")
+
+    reach("tight", 450, cluster[1], cluster[2])
+    assert app.refusal("PUT", "/kv/new", b"1", status=503) == "disk-full"
+    cluster.operator.must("PUT", "/v1/kv/note", b"1", final=[503])
+    for lease in (kept, dropped):
+        app.must("POST", f"/leases/{lease}/renewals", final=[503])
+
+    def has_dropped_lease_ended():
+        app.must("POST", f"/leases/{kept}/renewals", final=[503])
+        return app.ask("GET", "/kv/instance").status == 404
+
+    reach("reserve", 220, *cluster)
+    assert cluster.operator.send("PUT", "/v1/kv/note", b"2").expect(503).json["code"] == "disk-full"
+    wait_for(has_dropped_lease_ended, "a lease to expire", 2 * ttl)
+    assert app.must("GET", "/locks/leader")["token"] == token
+    for path in (f"/locks/leader?token={token}", f"/leases/{kept}", "/kv/old"):
+        app.must("DELETE", path, final=[503])
+    cluster.operator.must("POST", f"/v1/users/{user.id}/block", final=[503])
+
+
+def test_a_node_that_cannot_start_names_its_disk(cluster):
+    node = cluster[3]
+    node.stop()
+    leave_free(node, 0)
+    node.launch()
+    node.retire()
+    node.expect_exit(1, "the disk of the data directory is full")
+    leave_free(node, AMPLE_MEBIBYTES * MEBIBYTE)
+    node.start()
