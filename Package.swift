@@ -87,7 +87,6 @@ let testedIndirectPackages: [(name: String, version: Version, product: String)] 
     ("swift-distributed-tracing", "1.7.3", "Tracing"),
     ("swift-http-structured-headers", "1.7.0", "StructuredFieldValues"),
     ("swift-metrics", "2.13.0", "Metrics"),
-    ("swift-nio-http2", "1.46.0", "NIOHTTP2"),
     ("swift-nio-transport-services", "1.28.0", "NIOTransportServices"),
     ("swift-numerics", "1.1.1", "RealModule"),
     ("swift-service-context", "1.5.1", "ServiceContextModule"),
@@ -191,7 +190,7 @@ let api: [Target] = [
     ),
     .module(
         "EtcdGateway",
-        ["APIStore", "GalaCertificates", .nioExtras("Extras"), .nioExtras("HTTPTypesHTTP1"), .nioSSL]
+        ["APIStore", "GalaCertificates", .nioExtras("Extras"), .nioExtras("HTTPTypesHTTP1"), .nioHTTP2, .nioSSL]
     ),
     .plugin(name: "EmbedPageFiles", capability: .buildTool(), exclude: ["embed.sh"]),
 ]
@@ -352,6 +351,7 @@ let package = Package(
         .github("apple/swift-log", "1.16.2"),
         .github("apple/swift-nio", "2.101.2"),
         .github("apple/swift-nio-extras", "1.35.2"),
+        .github("apple/swift-nio-http2", "1.46.0"),
         .github("apple/swift-nio-ssl", "2.37.6"),
         // Keep this to one trait: SwiftPM passes several in a random order, and each change recompiles the package.
         .github("hummingbird-project/hummingbird", "2.28.1", traits: ["FullFoundation"]),
@@ -377,7 +377,7 @@ if Build.current == .fuzzing {
         .module("FuzzSupport", in: "Fuzz/Sources/FuzzSupport", ["CFuzzer"]),
         .executableTarget(
             name: "fuzz-parsers",
-            dependencies: ["API", "FuzzSupport", .nio("Embedded")],
+            dependencies: ["API", "EtcdGateway", "FuzzSupport", .nio("Embedded")],
             path: "Fuzz/Sources/Parsers",
             swiftSettings: Build.settings,
             // The linker must drop libFuzzer's own `main`, which refers to an entry point that does not exist.
@@ -445,7 +445,7 @@ enum Build: String {
 
     /// All other modules are optimized for size.
     static func settings(for module: String) -> [SwiftSetting] {
-        if current == .fuzzing, module.hasPrefix("Domain") || module.hasPrefix("API") {
+        if current == .fuzzing, module.hasPrefix("Domain") || module.hasPrefix("API") || module == "EtcdGateway" {
             return settings + [.unsafeFlags(["-sanitize=fuzzer"])]
         }
         return settings(
@@ -602,6 +602,7 @@ extension Target.Dependency {
     static var locks: Self { nio("ConcurrencyHelpers") }
     static var logging: Self { .product(name: "Logging", package: "swift-log") }
     static var mustache: Self { .product(name: "Mustache", package: "swift-mustache") }
+    static var nioHTTP2: Self { .product(name: "NIOHTTP2", package: "swift-nio-http2") }
     static var nioSSL: Self { .product(name: "NIOSSL", package: "swift-nio-ssl") }
     static var unixSignals: Self { .product(name: "UnixSignals", package: "swift-service-lifecycle") }
     static var x509: Self { .product(name: "X509", package: "swift-certificates") }

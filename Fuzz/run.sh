@@ -6,7 +6,7 @@ cd "$(dirname "$0")" || exit 2
 
 time=${TIME:-60}
 decoders='frames messages commands requests log snapshots applied-states'
-parsers='http-heads json records multipart csv import-rows sheets icalendar zones'
+parsers='http-heads json records multipart csv import-rows sheets icalendar zones protobuf'
 targets=${TARGETS:-$decoders $parsers}
 
 # overlap WORDS WORDS

@@ -14,7 +14,7 @@ is_cold() {
     # Command lines and certificate files.
     ArgumentParser | ArgumentParserToolInfo | SwiftASN1 | X509) ;;
     # The HTTP client of galactl and of the tests.
-    AsyncHTTPClient | Algorithms | Configuration | NIOHPACK | NIOHTTP2 | NIOHTTPCompression | NIOSOCKS | OrderedCollections) ;;
+    AsyncHTTPClient | Algorithms | Configuration | NIOHTTPCompression | NIOSOCKS | OrderedCollections) ;;
     # Required by other packages, for timers or for features that Gala does not use.
     AsyncAlgorithms | CryptoExtras | NIOEmbedded | SystemPackage | _NIOFileSystem) ;;
     *) return 1 ;;

@@ -19,7 +19,7 @@ import Testing
     @Test func everyKindOfPutCountsUntilTheKeyIsDeleted() async throws {
         let (world, shop) = try await make()
         let (first, lease) = (try await shop.put("a", "1"), try await shop.grant())
-        _ = try await shop.put(b("2"), at: b("a"))
+        _ = try await shop.putWithoutReading(b("2"), at: b("a"))
         _ = try await shop.import([(b("a"), .bytes(b("3")))])
         _ = try await shop.revert(KeySelection(), to: first, cursor: nil, isPreview: false)
         let last = try await shop.put("a", "5", .lease(lease))
@@ -35,7 +35,7 @@ import Testing
     @Test func nativeReadsSeePlainValues() async throws {
         let (_, shop) = try await make()
         var watch = try await shop.watch(KeySelection(), after: nil)
-        let written = try await shop.put(b("1"), at: b("a"))
+        let written = try await shop.putWithoutReading(b("1"), at: b("a"))
         expect(try await shop.keys.get(b("a"))?.text == "1")
         expect(try await shop.keys.get(b("a"), at: written)?.text == "1")
         expect(try await shop.export(KeySelection(), at: nil, cursor: nil).text == "a=1")
@@ -50,7 +50,7 @@ import Testing
     @Test func concurrentPutsAreAllCounted() async throws {
         let (_, shop) = try await make()
         try await withThrowingDiscardingTaskGroup { group in
-            for _ in 0..<3 { group.addTask { _ = try await shop.put([], at: b("a")) } }
+            for _ in 0..<3 { group.addTask { _ = try await shop.putWithoutReading([], at: b("a")) } }
         }
         expect(try await record("a", shop).writes == 3)
     }

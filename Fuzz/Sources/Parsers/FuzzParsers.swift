@@ -17,6 +17,7 @@ enum FuzzParsers {
         case "sheets": try FuzzSheets.main()
         case "icalendar": try FuzzICalendar.main()
         case "zones": try FuzzZones.main()
+        case "protobuf": try FuzzProtobuf.main()
         default: throw Finding("set FUZZ_PARSER to one of the parsers in Fuzz/run.sh")
         }
     }

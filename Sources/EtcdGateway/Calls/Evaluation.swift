@@ -1,7 +1,5 @@
-internal import APIKit
 internal import KVService
 internal import KVStore
-internal import Synchronization
 
 /// Runs a step in one transaction, in etcd's order:
 ///
@@ -28,6 +26,7 @@ struct Evaluation {
         holding.release()
         let chosen = try await choose(step)
         let steps = chosen.steps
+        try await transaction.prefetch(steps.compactMap(\.singleKey))
         for case .put(let put) in steps {
             if put.keepsValue || put.keepsLease, try await transaction.get(put.key) == nil {
                 throw EtcdError.keyNotFound
@@ -42,10 +41,11 @@ struct Evaluation {
 
     private func choose(_ step: Step) async throws -> Chosen {
         guard case .conditional(let txn) = step else { return .step(step) }
+        try await transaction.prefetch(txn.comparisons.filter(\.span.isOneKey).map { ($0.span.key, nil) })
         var succeeded = true
         for comparison in txn.comparisons where succeeded {
             var isEmpty = true
-            try await read(comparison.span) { page in
+            try await read(comparison.span, comparison.content) { page in
                 isEmpty = isEmpty && page.isEmpty
                 succeeded = succeeded && page.allSatisfy(comparison.holds)
             }
@@ -72,29 +72,12 @@ struct Evaluation {
     }
 
     private func range(_ request: RangeRequest) async throws -> StepResult.Content {
-        var (records, count, matches, heldBytes) = ([KeyRecord](), 0, 0, 0)
+        let source = try await transaction.records(at: request.revision)
         // The commit's timestamp is not known yet, but is later than any revision that the client knows.
         let own = try await transaction.start().next
-        let isInOrder = request.target == .key && request.order != .descending
-        func sortAndLimit() {
-            if !isInOrder { records.sort(by: request.precedes) }
-            records.removeLast(max(0, records.count - request.limit))
-        }
-        try await read(request.span, at: request.revision) { page in
-            count += page.count
-            if request.onlyCounts { return }
-            var admitted = page.filter { request.admits($0, in: own) }
-            matches += admitted.count
-            if request.omitsValues, request.target != .value { admitted = admitted.map(\.withoutValue) }
-            records += admitted
-            if records.count > request.limit { sortAndLimit() }
-            let bytes = max(heldBytes, Holding.size(of: records))
-            try holding.add(bytes: bytes - heldBytes)
-            heldBytes = bytes
-        }
-        sortAndLimit()
-        if request.omitsValues { records = records.map(\.withoutValue) }
-        return .range(records, count: count, hasMore: matches > records.count)
+        return .range(
+            try await RangeReader(request: request, source: source, holding: holding, ownRevision: own).read()
+        )
     }
 
     private func put(_ request: PutRequest) async throws -> StepResult.Content {
@@ -111,127 +94,25 @@ struct Evaluation {
 
     private func delete(_ request: DeleteRequest) async throws -> StepResult.Content {
         var records: [KeyRecord] = []
-        try await read(request.span) { page in
+        try await read(request.span, request.returnsPrevious ? .values : .metadata) { page in
             guard records.count + page.count <= ServiceLimits.rangeKeys else {
                 let rule = "must have at most \(ServiceLimits.rangeKeys) keys to be deleted. Use smaller ranges."
                 throw EtcdError.invalid("a range", rule)
             }
             if request.returnsPrevious { try holding.add(page) }
-            records += request.returnsPrevious ? page : page.map(\.withoutValue)
+            records += page
         }
         for record in records { try transaction.delete(record) }
         return .delete(count: records.count, previous: request.returnsPrevious ? records : [])
     }
 
-    private func read(_ span: KeySpan, at past: Timestamp? = nil, _ body: ([KeyRecord]) throws -> Void) async throws {
-        guard span.isOneKey else { return try await transaction.scan(span.selection, at: past, body) }
-        if let record = try await transaction.get(span.key, at: past) { try body([record]) }
-    }
-}
-
-/// What a step has found, before its revision is known.
-struct StepResult {
-    enum Content {
-        case range([KeyRecord], count: Int, hasMore: Bool)
-        case put(previous: KeyRecord?)
-        case delete(count: Int, previous: [KeyRecord])
-        case conditional(succeeded: Bool, [StepResult])
-    }
-
-    let content: Content
-    /// Whether this step or an earlier one has written a key.
-    let followsWrite: Bool
-
-    /// - Parameter revision: That of the commit, or of the snapshot if nothing was written.
-    func answer(header: Answer, revision: Timestamp) -> Answer {
-        answer(header, revision, before: followsWrite ? Timestamp(revision.rawValue - 1) : revision)
-    }
-
-    private func answer(_ header: Answer, _ commit: Timestamp, before: Timestamp) -> Answer {
-        switch content {
-        case .range(let records, let count, let hasMore):
-            header.with("kvs", list: records.map { $0.json(commit: commit) }).with("more", flag: hasMore)
-                .with("count", integer: count)
-        case .put(let previous): header.with("prev_kv", previous?.json())
-        case .delete(let count, let previous):
-            header.with("deleted", integer: count).with("prev_kvs", list: previous.map { $0.json() })
-        case .conditional(let succeeded, let results):
-            header.with("succeeded", flag: succeeded)
-                .with("responses", list: results.map { $0.element(commit, before: before) })
-        }
-    }
-
-    private func element(_ commit: Timestamp, before: Timestamp) -> JSON {
-        var revision = (followsWrite ? commit : before).rawValue
-        let name: String
-        switch content {
-        case .range: name = "response_range"
-        case .put: name = "response_put"
-        case .delete: name = "response_delete_range"
-        case .conditional: (name, revision) = ("response_txn", 0)
-        }
-        let header = Answer().with("header", Answer().with("revision", integer: revision).json)
-        return .object([(name, answer(header, commit, before: before).json)])
-    }
-}
-
-extension KeyRecord {
-    fileprivate var withoutValue: KeyRecord {
-        var record = self
-        record.value = []
-        return record
-    }
-}
-
-/// Lets a node's writers of one key take turns. Each reads the key first, so together all but one would conflict and start
-/// again. Correctness does not depend on it.
-final class KeyTurns: Sendable {
-    private struct Key: Hashable {
-        let namespace: NamespaceID
-        let bytes: [UInt8]
-    }
-
-    /// As long as a transaction may take, so that an outage does not make the waits add up.
-    private static let maxWait = Duration.seconds(5)
-
-    /// A key has an entry while it is somebody's turn.
-    private let waiters = Mutex<[Key: ArraySlice<CheckedContinuation<Void, Never>>]>([:])
-
-    func take<Value>(
-        _ bytes: [UInt8],
-        of namespace: NamespaceID,
-        _ body: () async throws -> Value
-    ) async throws -> Value {
-        let (key, began) = (Key(namespace: namespace, bytes: bytes), ContinuousClock.now)
-        if !waiters.withLock({ Self.begin(key, in: &$0) }) {
-            await withCheckedContinuation { continuation in
-                waiters.withLock { waiters in
-                    if Self.begin(key, in: &waiters) {
-                        continuation.resume()
-                    } else {
-                        waiters[key]?.append(continuation)
-                    }
-                }
-            }
-        }
-        defer { pass(key) }
-        guard ContinuousClock.now - began < Self.maxWait else { throw EtcdError.timedOut }
-        return try await body()
-    }
-
-    private static func begin(_ key: Key, in waiters: inout [Key: ArraySlice<CheckedContinuation<Void, Never>>]) -> Bool
-    {
-        guard waiters[key] == nil else { return false }
-        waiters[key] = []
-        return true
-    }
-
-    private func pass(_ key: Key) {
-        let next = waiters.withLock { waiters in
-            let next = waiters[key]?.popFirst()
-            if next == nil { waiters[key] = nil }
-            return next
-        }
-        next?.resume()
+    private func read(
+        _ span: KeySpan,
+        _ content: RecordSource.Content,
+        _ body: ([KeyRecord]) throws -> Void
+    ) async throws {
+        let source = try await transaction.records(at: nil)
+        guard span.isOneKey else { return try await source.scan(span.selection, content, body) }
+        if let record = try await source.get(span.key, content) { try body([record]) }
     }
 }

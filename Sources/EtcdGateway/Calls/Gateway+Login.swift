@@ -2,36 +2,53 @@ internal import APIKit
 internal import DomainAPIKeys
 internal import HTTPTypes
 internal import KVService
-internal import NIOCore
 
 /// The password of a login is an API key, and so is the token that it returns. The user's name is only a label.
+/// A client certificate stands for an API key too, in calls without a token.
 extension Gateway {
-    func authenticate(_ call: Call, _ body: ByteBuffer) async throws -> Answer {
-        let (name, password) = try Message.read(body) { (try $0.text("name"), try $0.text("password")) }
+    func authenticate(_ call: Call, _ body: Body) async throws -> Answer {
+        let (name, password) = try body.read { (try $0.text(1, "name"), try $0.text(2, "password")) }
         guard options.namespace == nil else { throw EtcdError.noLogin }
         guard !name.isEmpty else { throw EtcdError.wrongPassword }
         try checkNotRestoring()
-        _ = try await open(key: password, from: call.address, else: .wrongPassword)
-        return header(try await present()).with("token", .string(password))
+        let (view, _) = try await open(else: .wrongPassword) {
+            try await authentication.caller(key: password, from: call.peer.address)
+        }
+        return header(try await view.present().revision).with(2, "token", text: password)
     }
 
     /// Returns the namespace of a call, limited to its key's prefix. The caller is nil without a login.
     func open(_ call: Call, for scopes: [APIKeyScope]) async throws -> (view: NamespaceView, caller: Caller?) {
+        try checkOrigin(of: call)
         try checkNotRestoring()
-        if let name = options.namespace { return (try Self.withMetadata(await service.open(name)), nil) }
-        guard let token = call.token, !token.isEmpty else { throw EtcdError.noUser }
-        let (view, caller) = try await open(key: token, from: call.address, else: .invalidToken)
-        guard caller.key?.scopes.isSuperset(of: scopes) == true else { throw EtcdError.permissionDenied }
+        let (view, caller) = try await identify(call)
+        if let caller, caller.key?.scopes.isSuperset(of: scopes) != true { throw EtcdError.permissionDenied }
+        do {
+            try call.peer.enter(view)
+        } catch _ where call.endpoint == .keepAlive {
+            // A lease must not end because its namespace has too many connections.
+        }
         return (view, caller)
     }
 
+    private func identify(_ call: Call) async throws -> (NamespaceView, Caller?) {
+        if let name = options.namespace { return (try Self.withMetadata(await service.open(name)), nil) }
+        if let token = call.token, !token.isEmpty {
+            return try await open(else: .invalidToken) {
+                try await authentication.caller(key: token, from: call.peer.address)
+            }
+        }
+        guard let certificate = call.peer.certificate else { throw EtcdError.noUser }
+        // Go's client would repeat the call after `invalidToken`.
+        return try await open(else: .permissionDenied) { try await authentication.caller(certified: certificate) }
+    }
+
     private func open(
-        key secret: String,
-        from address: String,
-        else refusal: EtcdError
-    ) async throws -> (NamespaceView, Caller) {
+        else refusal: EtcdError,
+        _ authenticate: () async throws -> Caller
+    ) async throws -> (NamespaceView, Caller?) {
         do {
-            let caller = try await authentication.caller(key: secret, from: address)
+            let caller = try await authenticate()
             guard let key = caller.key, let id = key.namespace else { throw refusal }
             return (try Self.withMetadata(await service.open(id: NamespaceID(id))).limited(to: key.prefix), caller)
         } catch let problem as Problem {

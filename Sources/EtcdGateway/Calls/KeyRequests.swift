@@ -22,7 +22,7 @@ struct KeySpan {
 
 extension KeySpan {
     init(_ message: inout Message) throws {
-        self.init(key: try message.bytes("key"), end: try message.bytes("range_end"))
+        self.init(key: try message.bytes(1, "key"), end: try message.bytes(2, "range_end"))
     }
 }
 
@@ -56,18 +56,22 @@ struct RangeRequest {
 
     init(_ message: inout Message) throws {
         span = try KeySpan(&message)
-        let (limit, revision) = (try message.integer("limit"), try message.integer("revision"))
+        let (limit, revision) = (try message.integer(3, "limit"), try message.integer(4, "revision"))
         self.limit = limit > 0 ? Int(limit) : .max
         self.revision = revision > 0 ? Timestamp(UInt64(revision)) : nil
-        order = try message.choice("sort_order")
-        target = try message.choice("sort_target")
-        omitsValues = try message.flag("keys_only")
-        onlyCounts = try message.flag("count_only")
-        created = (try message.integer("min_create_revision"), try message.integer("max_create_revision"))
-        modified = (try message.integer("min_mod_revision"), try message.integer("max_mod_revision"))
+        order = try message.choice(5, "sort_order")
+        target = try message.choice(6, "sort_target")
+        omitsValues = try message.flag(8, "keys_only")
+        onlyCounts = try message.flag(9, "count_only")
+        created = (try message.integer(12, "min_create_revision"), try message.integer(13, "max_create_revision"))
+        modified = (try message.integer(10, "min_mod_revision"), try message.integer(11, "max_mod_revision"))
         // It allows a stale answer, but clients watch from the revision in the header, which needs a snapshot.
-        _ = try message.flag("serializable")
+        _ = try message.flag(7, "serializable")
     }
+
+    var content: RecordSource.Content { omitsValues || onlyCounts ? .metadata : .values }
+    var isInKeyOrder: Bool { target == .key && order != .descending }
+    var hasFilters: Bool { created != (0, 0) || modified != (0, 0) }
 
     func admits(_ record: KeyRecord, in transaction: Timestamp) -> Bool {
         func fits(_ timestamp: Timestamp, _ bounds: (min: Int64, max: Int64)) -> Bool {
@@ -99,17 +103,20 @@ struct PutRequest {
     let keepsLease: Bool
 
     init(_ message: inout Message) throws {
-        key = try message.bytes("key")
-        value = try message.bytes("value")
-        let lease = try message.integer("lease")
+        key = try message.bytes(1, "key")
+        value = try message.bytes(2, "value")
+        let lease = try message.integer(3, "lease")
         self.lease = lease == 0 ? nil : LeaseID(number: lease)
-        returnsPrevious = try message.flag("prev_kv")
-        keepsValue = try message.flag("ignore_value")
-        keepsLease = try message.flag("ignore_lease")
+        returnsPrevious = try message.flag(4, "prev_kv")
+        keepsValue = try message.flag(5, "ignore_value")
+        keepsLease = try message.flag(6, "ignore_lease")
     }
+
+    var isPlain: Bool { lease == nil && !returnsPrevious && !keepsValue && !keepsLease }
 
     func validate() throws {
         if key.isEmpty { throw EtcdError.emptyKey }
+        if value.count > ServiceLimits.largeValueBytes { throw EtcdError.tooLarge }
         if keepsValue, !value.isEmpty { throw EtcdError.valueProvided }
         if keepsLease, lease != nil { throw EtcdError.leaseProvided }
     }
@@ -121,7 +128,7 @@ struct DeleteRequest {
 
     init(_ message: inout Message) throws {
         span = try KeySpan(&message)
-        returnsPrevious = try message.flag("prev_kv")
+        returnsPrevious = try message.flag(3, "prev_kv")
     }
 }
 

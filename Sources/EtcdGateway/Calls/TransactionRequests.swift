@@ -16,14 +16,14 @@ struct Comparison {
         case value = "VALUE"
         case lease = "LEASE"
 
-        /// The member with the operand.
-        var member: String {
+        /// The field with the operand.
+        var field: (number: Int, name: String) {
             switch self {
-            case .version: "version"
-            case .creation: "create_revision"
-            case .modification: "mod_revision"
-            case .value: "value"
-            case .lease: "lease"
+            case .version: (4, "version")
+            case .creation: (5, "create_revision")
+            case .modification: (6, "mod_revision")
+            case .value: (7, "value")
+            case .lease: (8, "lease")
             }
         }
     }
@@ -35,13 +35,29 @@ struct Comparison {
     private var value: [UInt8] = []
 
     init(_ message: inout Message) throws {
-        span = try KeySpan(&message)
-        relation = try message.choice("result")
-        target = try message.choice("target")
-        if let other = Target.allCases.first(where: { [target] in $0 != target && message.has($0.member) }) {
-            throw EtcdError.invalid(other.member, "needs the target \(other.rawValue)")
+        span = KeySpan(key: try message.bytes(3, "key"), end: try message.bytes(64, "range_end"))
+        relation = try message.choice(1, "result")
+        target = try message.choice(2, "target")
+        for other in Target.allCases where other != target && message.has(other.field.number, other.field.name) {
+            throw EtcdError.invalid(other.field.name, "needs the target \(other.rawValue)")
         }
-        if target == .value { value = try message.bytes("value") } else { number = try message.integer(target.member) }
+        if target == .value {
+            value = try message.bytes(target.field.number, target.field.name)
+        } else {
+            number = try message.integer(target.field.number, target.field.name)
+        }
+    }
+
+    var content: RecordSource.Content { target == .value ? .values : .metadata }
+
+    /// Returns the same comparison as a condition that the store can check at a commit, if there is one.
+    func condition(on key: [UInt8]) -> TransactionDraft.Condition? {
+        guard span.isOneKey, span.key == key, relation == .equal else { return nil }
+        switch (target, number) {
+        case (.version, 0), (.creation, 0), (.modification, 0): return .isAbsent
+        case (.modification, 1...): return .hasVersion(Timestamp(UInt64(number)))
+        default: return nil
+        }
     }
 
     /// - Parameter record: Nil if the span has no key. All its numbers are then zero, and it has no value to compare.
@@ -76,9 +92,9 @@ struct Conditional {
     let failure: [Step]
 
     init(_ message: inout Message) throws {
-        comparisons = try message.messages("compare") { try Comparison(&$0) }
-        success = try message.messages("success") { try Step(&$0) }
-        failure = try message.messages("failure") { try Step(&$0) }
+        comparisons = try message.messages(1, "compare") { try Comparison(&$0) }
+        success = try message.messages(2, "success") { try Step(&$0) }
+        failure = try message.messages(3, "failure") { try Step(&$0) }
     }
 }
 
@@ -93,14 +109,16 @@ enum Step {
 
     /// etcd's default.
     private static let maxSteps = 128
+    /// At any depth of a transaction, because checking it for duplicate keys takes quadratic time.
+    private static let maxSize = 1_000
 
     init(_ message: inout Message) throws {
-        try message.checkAtMostOne(of: ["request_range", "request_put", "request_delete_range", "request_txn"])
+        try message.checkAtMostOne(of: "request_range, request_put, request_delete_range, request_txn")
         let steps = [
-            try message.message("request_range") { Step.range(try RangeRequest(&$0)) },
-            try message.message("request_put") { Step.put(try PutRequest(&$0)) },
-            try message.message("request_delete_range") { Step.delete(try DeleteRequest(&$0)) },
-            try message.message("request_txn") { Step.conditional(try Conditional(&$0)) },
+            try message.message(1, "request_range") { Step.range(try RangeRequest(&$0)) },
+            try message.message(2, "request_put") { Step.put(try PutRequest(&$0)) },
+            try message.message(3, "request_delete_range") { Step.delete(try DeleteRequest(&$0)) },
+            try message.message(4, "request_txn") { Step.conditional(try Conditional(&$0)) },
         ]
         self = steps.compactMap { $0 }.first ?? .missing
     }
@@ -123,6 +141,28 @@ enum Step {
         }
     }
 
+    /// The most values that the step reads at a time; `.max` if it may scan them.
+    var maxValuesRead: Int {
+        switch self {
+        case .put, .missing: 1
+        case .range(let range): range.span.isOneKey ? 1 : .max
+        case .delete(let delete): delete.span.isOneKey ? 1 : .max
+        case .conditional(let txn):
+            txn.comparisons.allSatisfy(\.span.isOneKey)
+                ? (txn.success + txn.failure).map(\.maxValuesRead).max() ?? 1 : .max
+        }
+    }
+
+    /// The one key whose present state the step reads, and the lease that it is put with.
+    var singleKey: (key: [UInt8], lease: LeaseID?)? {
+        switch self {
+        case .put(let put): (put.key, put.lease)
+        case .range(let range) where range.span.isOneKey && range.revision == nil: (range.span.key, nil)
+        case .delete(let delete) where delete.span.isOneKey: (delete.span.key, nil)
+        default: nil
+        }
+    }
+
     /// Stands for the keys that the step may write.
     var firstWrittenKey: [UInt8]? {
         switch self {
@@ -135,6 +175,7 @@ enum Step {
 
     /// Checks all branches, whether or not they will run.
     func validate() throws {
+        guard size <= Self.maxSize else { throw EtcdError.tooManyOperations }
         try validate(maxSteps: Self.maxSteps)
         if case .conditional = self { _ = try written() }
     }

@@ -1,5 +1,4 @@
 package import APIKit
-internal import HTTPTypes
 package import Logging
 internal import NIOCore
 internal import NIOExtras
@@ -9,10 +8,10 @@ internal import NIOPosix
 internal import NIOSSL
 internal import ServiceLifecycle
 
-/// Serves a ``Gateway`` on a port of its own. Run it as one of the process's services.
+/// Serves a ``Gateway`` on a port of its own, by gRPC and by HTTP/1.1. Run it as one of the process's services.
 ///
 /// It shares the HTTP server's timeouts, limit of connections and metrics, and with a login its certificate. On graceful
-/// shutdown it ends the watches, and responds to the other requests that have arrived.
+/// shutdown it ends the streams, and responds to the other requests that have arrived.
 package struct GatewayListener: Service, CustomStringConvertible {
     package let description = "GatewayListener"
 
@@ -33,7 +32,7 @@ package struct GatewayListener: Service, CustomStringConvertible {
 
     package func run() async throws {
         let group = MultiThreadedEventLoopGroup.singleton
-        let tls = gateway.options.namespace == nil ? try resources.tlsConfiguration().map(NIOSSLContext.init) : nil
+        let tls = gateway.options.namespace == nil ? try tlsContext() : nil
         let quiescing = ServerQuiescingHelper(group: group)
         let observer = GatewayObserver(metrics: resources.metrics, logger: logger)
         let listener = try await ServerBootstrap(group: group)
@@ -58,42 +57,48 @@ package struct GatewayListener: Service, CustomStringConvertible {
         try await closed.futureResult.get()
     }
 
+    private func tlsContext() throws -> NIOSSLContext? {
+        guard var configuration = try resources.tlsConfiguration() else { return nil }
+        // gRPC's clients offer only HTTP/2. One that offers both, such as curl, wants the JSON gateway.
+        configuration.applicationProtocols = ["http/1.1", "h2"]
+        try ClientCertificates.accept(authority: gateway.options.clientAuthority, in: &configuration)
+        return try NIOSSLContext(configuration: configuration)
+    }
+
     private func configure(_ channel: any NIOCore.Channel, _ tls: NIOSSLContext?, _ observer: GatewayObserver) throws {
         let pipeline = channel.pipeline.syncOperations
         if let tls { try pipeline.addHandler(NIOSSLServerHandler(context: tls)) }
+        // It also counts a connection that has sent nothing yet, and times it out.
+        let connectionGuard = resources.connectionGuard()
+        let detector = ProtocolDetector { version in
+            let peer = Peer(channel, budget: gateway.budget)
+            switch version {
+            case .http1:
+                try Self.addHTTP1(to: pipeline, before: connectionGuard, isSecure: tls != nil)
+                try pipeline.addHandler(JSONConnection(gateway, observer, peer))
+            case .http2:
+                pipeline.removeHandler(connectionGuard, promise: nil)
+                try GRPCConnection(gateway, observer, peer, resources, on: channel.eventLoop).add(to: pipeline)
+            }
+        }
+        try pipeline.addHandlers(detector, connectionGuard)
+    }
+
+    private static func addHTTP1(
+        to pipeline: ChannelPipeline.SynchronousOperations,
+        before next: ConnectionGuard,
+        isSecure: Bool
+    ) throws {
         var limits = NIOHTTPDecoderLimitConfiguration()
         (limits.maxHeaderFieldSize, limits.maxHeaderListSize, limits.maxHeaderFieldCount) = (8 << 10, 16 << 10, 100)
         try pipeline.configureHTTPServerPipeline(
+            position: .before(next),
             withPipeliningAssistance: false,
             withErrorHandling: false,
             withOutboundHeaderValidation: false,
             withEncoderConfiguration: .init(),
             withDecoderLimitConfiguration: limits
         )
-        try pipeline.addHandler(HTTP1ToHTTPServerCodec(secure: tls != nil))
-        try pipeline.addHandler(resources.connectionGuard())
-        try pipeline.addHandler(GatewayConnection(gateway, observer))
-    }
-}
-
-/// Counts and logs requests like those of the HTTP server.
-final class GatewayObserver: Sendable {
-    private let series: [GatewayEndpoint?: RequestMetrics.Series]
-    private let logger: Logger
-
-    init(metrics: RequestMetrics, logger: Logger) {
-        let observation = RequestObservation(metrics: metrics, labels: [:])
-        var series: [GatewayEndpoint?: RequestMetrics.Series] = [nil: observation.series(.post, "/v3/other")]
-        for endpoint in GatewayEndpoint.allCases {
-            series[endpoint] = observation.series(endpoint == .version ? .get : .post, endpoint.rawValue)
-        }
-        (self.series, self.logger) = (series, logger)
-    }
-
-    func record(_ call: Gateway.Call, status: Int, since start: UInt64) {
-        guard let series = series[call.endpoint] else { return }
-        let outcome = RequestObservation.Outcome(series: series, status: status, since: start)
-        outcome.count()
-        if outcome.level >= logger.logLevel { outcome.log(client: call.address, requestID: "none", to: logger) }
+        try pipeline.addHandler(HTTP1ToHTTPServerCodec(secure: isSecure), position: .before(next))
     }
 }

@@ -6,8 +6,9 @@ internal import KVStore
 /// A failure with its gRPC code. Clients match etcd's texts, so they are kept wherever etcd has the same failure.
 struct EtcdError: Error, Hashable {
     enum Code: Int {
+        case cancelled = 1
         case invalidArgument = 3
-        case notFound = 5
+        case deadlineExceeded, notFound
         case permissionDenied = 7
         case resourceExhausted
         case failedPrecondition
@@ -18,6 +19,8 @@ struct EtcdError: Error, Hashable {
         var status: HTTPResponse.Status {
             switch self {
             case .invalidArgument, .outOfRange: .badRequest
+            case .cancelled: .requestTimeout
+            case .deadlineExceeded: .gatewayTimeout
             case .notFound: .notFound
             case .permissionDenied: .forbidden
             case .resourceExhausted: .tooManyRequests
@@ -68,6 +71,14 @@ struct EtcdError: Error, Hashable {
         EtcdError(.unimplemented, "gala: \(what) is not implemented")
     }
 
+    /// Go's client gives its watches up after "no leader" and after ResourceExhausted, and resumes them after any other
+    /// Unavailable.
+    func endingStream(requiresLeader: Bool) -> EtcdError {
+        if self == .noLeader, !requiresLeader { return .timedOut }
+        return code == .resourceExhausted
+            ? EtcdError(.unavailable, "gala: the namespace or the node is overloaded") : self
+    }
+
     /// The body of a failed call.
     var json: JSON {
         .object([("error", .string(message)), ("message", .string(message)), ("code", .int(code.rawValue))])
@@ -89,6 +100,8 @@ extension EtcdError {
         case let error as EtcdError: self = error
         case let error as ServiceError: self.init(rejection: error)
         case let error as TransactionError: self.init(store: error)
+        case is CompactedError: self = .compacted
+        case is FutureRevisionError: self = .futureRevision
         case is CancellationError: self = .stopped
         default: self.init(.internal, "gala: \(error)")
         }
@@ -101,6 +114,7 @@ extension EtcdError {
         case .outsidePrefix: self = .permissionDenied
         case .namespaceNotFound: self.init(.failedPrecondition, "gala: the namespace does not exist")
         case .namespaceWaiting: self.init(.unavailable, "gala: no lease is granted yet. \(rejection.detail)")
+        case .upgradeNotFinished: self.init(.failedPrecondition, "gala: \(rejection.detail)")
         case .quotaExceeded: self = .noSpace
         case .overloaded: self = .tooManyRequests
         case .cursorExpired: self = .compacted

@@ -2,38 +2,149 @@ internal import APIKit
 internal import DomainCore
 internal import NIOCore
 
-/// A request, or a part of one, in the JSON form of Protocol Buffers. A member that is absent or null has its zero value.
+/// A request, or a part of one, in Protocol Buffers or their JSON form. Each field is read by its number and its name in
+/// etcd's `rpc.proto`. One that is absent or null has its zero value.
 ///
-/// Unlike etcd, it refuses members that nothing has read, so that no option is silently ignored.
+/// Unlike etcd, it refuses fields that nothing has read, so that no option is silently ignored.
 struct Message {
-    private var members: [JSONInput.Member]
-
-    /// Reads the body of a request. An empty one has no members.
-    static func read<Value>(_ body: ByteBuffer, _ read: (inout Message) throws -> Value) throws -> Value {
-        var input = JSONInput.null
-        do {
-            if body.readableBytes > 0 { input = try JSONParser.parse(body) }
-        } catch {
-            if hasSeveralValues(body) { throw EtcdError.unimplemented("more than one message in a request") }
-            throw EtcdError.invalid("the body", "must be JSON with distinct members. \(error.detail ?? "")")
-        }
-        return try Message.read(input, named: "the body", read)
+    enum Input {
+        case json(JSONInput)
+        case protobuf(Protobuf.Value)
     }
 
-    private static func read<Value>(
-        _ input: JSONInput,
-        named name: String,
+    /// Clients must not control the depth of the recursion. A nested transaction takes two levels.
+    static let maxDepth = 32
+    /// At any depth, because a decoded field is much larger than its two bytes. The largest valid transaction has fewer.
+    static let maxFields = 16_384
+
+    /// At most one of these two has elements.
+    private var members: [JSONInput.Member] = []
+    private var fields: [Protobuf.Field] = []
+    private var depth = 0
+    private var fieldsLeft = maxFields
+
+    static func read<Value>(_ input: Input, _ read: (inout Message) throws -> Value) throws -> Value {
+        var root = Message()
+        return try root.descend(into: input, named: "the body", read)
+    }
+
+    func has(_ number: Int, _ name: String) -> Bool {
+        fields.contains { $0.number == number } || members.contains { $0.name == name }
+    }
+
+    /// Refuses a message of alternatives that has more than one.
+    func checkAtMostOne(of names: String) throws {
+        if members.count + fields.count > 1 {
+            throw EtcdError.invalid("a message", "must have at most one of \(names)")
+        }
+    }
+
+    mutating func flag(_ number: Int, _ name: String) throws -> Bool {
+        switch take(number, name) {
+        case nil: return false
+        case .json(.bool(let value)): return value
+        case .protobuf(.varint(let value)): return value != 0
+        default: throw EtcdError.invalid(name, "must be true or false")
+        }
+    }
+
+    mutating func integer(_ number: Int, _ name: String) throws -> Int64 {
+        switch take(number, name) {
+        case nil: return 0
+        case .json(.integer(let value)): return value
+        case .json(.string(let text)): if let value = Int64(text) { return value }
+        case .protobuf(.varint(let value)): return Int64(bitPattern: value)
+        default: break
+        }
+        throw EtcdError.invalid(name, "must be an integer of 64 bits")
+    }
+
+    mutating func text(_ number: Int, _ name: String) throws -> String {
+        switch take(number, name) {
+        case nil: return ""
+        case .json(.string(let text)): return text
+        case .protobuf(.bytes(let bytes)):
+            if let text = String(validating: bytes.readableBytesView, as: UTF8.self) { return text }
+        default: break
+        }
+        throw EtcdError.invalid(name, "must be a string")
+    }
+
+    mutating func bytes(_ number: Int, _ name: String) throws -> [UInt8] {
+        switch take(number, name) {
+        case nil: return []
+        case .json(.string(let text)):
+            if let bytes = Base64.decodePadded(text) { return bytes }
+            throw EtcdError.invalid(name, "must be base64, with padding")
+        case .protobuf(.bytes(let bytes)): return Array(buffer: bytes)
+        default: throw EtcdError.invalid(name, "must be a string")
+        }
+    }
+
+    mutating func choice<Value: Enumeration>(_ number: Int, _ name: String) throws -> Value {
+        try Self.choice(take(number, name) ?? .protobuf(.varint(0)), named: name)
+    }
+
+    mutating func choices<Value: Enumeration & Hashable>(_ number: Int, _ name: String) throws -> Set<Value> {
+        var values: Set<Value> = []
+        for element in try elements(number, name) {
+            guard case .protobuf(.bytes(var packed)) = element else {
+                values.insert(try Self.choice(element, named: name))
+                continue
+            }
+            while packed.readableBytes > 0 {
+                values.insert(try Self.choice(.protobuf(.varint(packed.readVarint())), named: name))
+            }
+        }
+        return values
+    }
+
+    mutating func message<Value>(
+        _ number: Int,
+        _ name: String,
+        _ read: (inout Message) throws -> Value
+    ) throws -> Value? {
+        try take(number, name).map { try descend(into: $0, named: name, read) }
+    }
+
+    mutating func messages<Value>(
+        _ number: Int,
+        _ name: String,
+        _ read: (inout Message) throws -> Value
+    ) throws -> [Value] {
+        try elements(number, name).map { try descend(into: $0, named: "each element of \(name)", read) }
+    }
+
+    private mutating func descend<Value>(
+        into input: Input,
+        named name: @autoclosure () -> String,
         _ read: (inout Message) throws -> Value
     ) throws -> Value {
-        var message = Message(members: [])
+        guard depth < Self.maxDepth else {
+            throw EtcdError.invalid("a request", "must be at most \(Self.maxDepth) messages deep")
+        }
+        var message = Message(depth: depth + 1, fieldsLeft: fieldsLeft)
         switch input {
-        case .null: break
-        case .object(let members): message.members = members.compactMap(normalized)
-        default: throw EtcdError.invalid(name, "must be an object")
+        case .json(.null): break
+        case .json(.object(let members)): message.members = members.compactMap(Self.normalized)
+        case .protobuf(.bytes(let bytes)): try message.split(bytes)
+        default: throw EtcdError.invalid(name(), "must be an object")
         }
         let value = try read(&message)
         if let unread = message.members.first { throw EtcdError.unimplemented("the member \(unread.name.prefix(64))") }
+        if let unread = message.fields.first { throw EtcdError.unimplemented("field \(unread.number) of \(name())") }
+        fieldsLeft = message.fieldsLeft
         return value
+    }
+
+    private mutating func split(_ bytes: ByteBuffer) throws {
+        var bytes = bytes
+        fields.reserveCapacity(4)
+        while bytes.readableBytes > 0 {
+            guard fieldsLeft > 0 else { throw EtcdError.tooManyOperations }
+            fieldsLeft -= 1
+            fields.append(try bytes.readField())
+        }
     }
 
     /// Turns `rangeEnd` into `range_end`, and leaves `TTL` as it is.
@@ -46,87 +157,33 @@ struct Message {
         return JSONInput.Member(name: String(decoding: words, as: UTF8.self), value: member.value)
     }
 
-    /// Whether an object is followed by another one, as in the request of a stream.
-    private static func hasSeveralValues(_ body: ByteBuffer) -> Bool {
-        let isSpace = { (byte: UInt8) in byte <= UInt8(ascii: " ") }
-        let bytes = body.readableBytesView.lazy.filter { !isSpace($0) }
-        return zip(bytes, bytes.dropFirst()).contains { $0 == UInt8(ascii: "}") && $1 == UInt8(ascii: "{") }
-    }
-
-    func has(_ name: String) -> Bool { members.contains { $0.name == name } }
-
-    /// Refuses a message with more than one of several alternatives.
-    func checkAtMostOne(of names: [String]) throws {
-        guard names.count(where: has) > 1 else { return }
-        throw EtcdError.invalid("a message", "must have at most one of \(names.joined(separator: ", "))")
-    }
-
-    mutating func flag(_ name: String) throws -> Bool {
-        switch take(name) {
-        case nil: return false
-        case .bool(let value): return value
-        default: throw EtcdError.invalid(name, "must be true or false")
-        }
-    }
-
-    mutating func integer(_ name: String) throws -> Int64 {
-        switch take(name) {
-        case nil: return 0
-        case .integer(let value): return value
-        case .string(let text): if let value = Int64(text) { return value }
+    private static func choice<Value: Enumeration>(_ input: Input, named name: String) throws -> Value {
+        let cases = Value.allCases
+        switch input {
+        case .protobuf(.varint(let number)) where number < cases.count: return cases[Int(number)]
+        case .json(.integer(let number)) where 0..<Int64(cases.count) ~= number: return cases[Int(number)]
+        case .json(.string(let text)): if let value = Value(rawValue: text) { return value }
         default: break
         }
-        throw EtcdError.invalid(name, "must be an integer of 64 bits, as a number or a string")
-    }
-
-    mutating func text(_ name: String) throws -> String {
-        switch take(name) {
-        case nil: return ""
-        case .string(let text): return text
-        default: throw EtcdError.invalid(name, "must be a string")
-        }
-    }
-
-    mutating func bytes(_ name: String) throws -> [UInt8] {
-        guard let bytes = Base64.decodePadded(try text(name)) else {
-            throw EtcdError.invalid(name, "must be base64, with padding")
-        }
-        return bytes
-    }
-
-    mutating func choice<Value: Enumeration>(_ name: String) throws -> Value {
-        try Self.choice(take(name) ?? .integer(0), named: name)
-    }
-
-    mutating func choices<Value: Enumeration>(_ name: String) throws -> [Value] {
-        try elements(name).map { try Self.choice($0, named: name) }
-    }
-
-    mutating func message<Value>(_ name: String, _ read: (inout Message) throws -> Value) throws -> Value? {
-        try take(name).map { try Self.read($0, named: name, read) }
-    }
-
-    mutating func messages<Value>(_ name: String, _ read: (inout Message) throws -> Value) throws -> [Value] {
-        try elements(name).map { try Self.read($0, named: "each element of \(name)", read) }
-    }
-
-    private mutating func elements(_ name: String) throws -> [JSONInput] {
-        switch take(name) {
-        case nil: return []
-        case .array(let elements): return elements
-        default: throw EtcdError.invalid(name, "must be an array")
-        }
-    }
-
-    private static func choice<Value: Enumeration>(_ input: JSONInput, named name: String) throws -> Value {
-        let cases = Value.allCases
-        if case .integer(let number) = input, 0..<Int64(cases.count) ~= number { return cases[Int(number)] }
-        if case .string(let text) = input, let value = Value(rawValue: text) { return value }
         throw EtcdError.invalid(name, "must be one of \(cases.map(\.rawValue).joined(separator: ", ")), or its number")
     }
 
-    private mutating func take(_ name: String) -> JSONInput? {
-        members.firstIndex { $0.name == name }.map { members.remove(at: $0).value }
+    private mutating func elements(_ number: Int, _ name: String) throws -> [Input] {
+        let repeated = fields.compactMap { $0.number == number ? Input.protobuf($0.value) : nil }
+        switch take(number, name) {
+        case nil, .protobuf: return repeated
+        case .json(.array(let elements)): return elements.map(Input.json)
+        case .json: throw EtcdError.invalid(name, "must be an array")
+        }
+    }
+
+    /// Of several fields with one number, the last one counts.
+    private mutating func take(_ number: Int, _ name: String) -> Input? {
+        if let field = fields.last(where: { $0.number == number }) {
+            fields.removeAll { $0.number == number }
+            return .protobuf(field.value)
+        }
+        return members.firstIndex { $0.name == name }.map { .json(members.remove(at: $0).value) }
     }
 }
 

@@ -3,8 +3,8 @@ package import KVStore
 /// A transaction over keys with metadata, whose caller decides what to write from what it has read. Reads see its earlier
 /// writes. It may put a key only once.
 package final class RecordTransaction {
-    let view: NamespaceView
-    let transaction: Transaction
+    private let view: NamespaceView
+    private let transaction: Transaction
     /// Never iterated.
     private var leases: [LeaseID: Lease] = [:]
     private var mostKeys = 0
@@ -19,45 +19,34 @@ package final class RecordTransaction {
     /// The timestamp of the snapshot that it reads.
     package func start() async throws -> Timestamp { try await transaction.startTimestamp() }
 
-    /// - Parameter past: A time up to ``start()``; nil for the present.
-    package func get(_ key: [UInt8], at past: Timestamp? = nil) async throws -> KeyRecord? {
-        let row = try view.scope.stored(key)
-        return try await source(at: past).get(row).map { try KeyRecord(key: key, $0) }
-    }
+    package func get(_ key: [UInt8]) async throws -> KeyRecord? { try await records(at: nil).get(key, .values) }
 
-    /// Passes the first keys of a selection to `body`, in order, a page at a time.
+    /// Returns a source for one key or range.
     ///
-    /// - Parameter keysOnly: Whether the records have their metadata, but empty values.
-    package func scan(
-        _ selection: KeySelection,
-        at past: Timestamp? = nil,
-        limit: Int = .max,
-        keysOnly: Bool = false,
-        _ body: ([KeyRecord]) throws -> Void
-    ) async throws {
-        let (range, scope) = (try view.scope.stored(selection), view.scope)
-        if range.isEmpty { return }
-        let source = try await source(at: past)
-        let valueBytes = keysOnly ? KeyRecord.envelopeBytes : nil
-        var next: [UInt8]? = range.lower
-        var left = limit
-        while let lower = next, left > 0 {
-            let scanLimit = ScanLimit(entries: min(left, KeyValueLimits.pageEntries), valueBytes: valueBytes)
-            let page = try await source.scan(KeyRange(lower, range.upper), scanLimit)
-            try body(page.entries.prefix(left).map { try KeyRecord(key: Array($0.key[scope.base.count...]), $0.entry) })
-            left -= page.entries.count
-            next = page.next
+    /// - Parameter past: A revision up to ``start()``; nil for the present.
+    package func records(at past: Timestamp?) async throws -> RecordSource {
+        if let past {
+            return RecordSource(scope: view.scope, source: try await view.snapshot(atRevision: past, view.present()))
         }
-        if past == nil { mostKeys = max(mostKeys, limit - left) }
+        var keys = 0
+        return RecordSource(scope: view.scope, source: transaction) { count in
+            keys += count
+            self.mostKeys = max(self.mostKeys, keys)
+        }
     }
 
-    /// Counts the keys of a selection. The sizes are those of the caller's keys and values.
-    package func size(of selection: KeySelection, at past: Timestamp? = nil) async throws -> RangeSize {
-        var size = try await source(at: past).size(of: view.scope.stored(selection))
-        size.keyBytes -= size.keys * view.scope.base.count
-        size.valueBytes -= size.keys * KeyRecord.envelopeBytes
-        if past == nil { mostKeys = max(mostKeys, size.keys) }
-        return size
+    /// Reads keys in one round trip, so that reading or putting them needs no other unless their values are large.
+    /// Invalid keys fail only when they are used.
+    ///
+    /// - Parameter keys: Each with the lease that it will be put with.
+    package func prefetch(_ keys: [(key: [UInt8], lease: LeaseID?)]) async throws {
+        var rows: [[UInt8]] = []
+        for (key, lease) in keys {
+            guard let row = try? view.scope.stored(key) else { continue }
+            rows.append(row)
+            if let lease { rows.append(view.layout.attachment(of: row, to: lease)) }
+        }
+        if !rows.isEmpty { _ = try await transaction.get(rows, valueBytes: KeyValueLimits.valueBytes / rows.count) }
     }
 
     /// Makes the transaction commit only if the lease exists.
@@ -86,11 +75,6 @@ package final class RecordTransaction {
     package func delete(_ record: KeyRecord) throws {
         transaction.delete(try view.scope.stored(record.key))
         hasWrites = true
-    }
-
-    private func source(at past: Timestamp?) async throws -> any EntrySource {
-        guard let past else { return transaction }
-        return try await view.snapshot(atRevision: past, view.present())
     }
 
     fileprivate func finish() async throws {
@@ -124,41 +108,6 @@ extension NamespaceView {
         _ body: (RecordTransaction) async throws -> Value
     ) async throws -> (value: Value, timestamp: Timestamp) {
         try await keys.admitted(bytes: bytes, reading: values) { try await commit(body) }
-    }
-
-    /// Puts a key without a lease. Unless another write intervenes, this needs no snapshot, which saves a round trip.
-    package func put(_ value: [UInt8], at key: [UInt8]) async throws -> Timestamp {
-        precondition(namespace.hasKeyMetadata, "only a namespace with metadata has records")
-        let row = try scope.stored(key)
-        try checkSpace()
-        return try await keys.admitted(bytes: value.count) {
-            let previous = try await database.latest(of: row).map { try KeyRecord(key: key, $0) }
-            let envelope = try KeyRecord.envelope(value, after: previous, lease: nil, level: database.level)
-            do {
-                let committed = try await database.transact { transaction in
-                    transaction.check(row, previous.map { .hasVersion($0.modified) } ?? .isAbsent)
-                    transaction.put(envelope, at: row)
-                }
-                runtime.countWritten(rows: 1, bytes: key.count + envelope.count)
-                return committed.timestamp
-            } catch TransactionError.refused {
-                return try await commit { try await $0.put(value, at: key, lease: nil) }.timestamp
-            }
-        }
-    }
-
-    /// Returns keys as they were at a past time. It is for watches, which were admitted when they began.
-    package func records(of keys: [[UInt8]], at past: Timestamp) async throws -> [KeyRecord?] {
-        let entries = try await database.snapshot(at: retained(past)).get(keys.map { try scope.stored($0) })
-        return try zip(keys, entries).map { key, entry in try entry.map { try KeyRecord(key: key, $0) } }
-    }
-
-    /// Returns the timestamp to read or watch from in place of a past one. Before its creation, the namespace was empty.
-    ///
-    /// - Throws: `snapshotTooOld` for a time before a restore or recovery.
-    package func retained(_ past: Timestamp) throws -> Timestamp {
-        try checkHistory(at: past)
-        return max(past, namespace.id.createdAt)
     }
 
     private func commit<Value>(

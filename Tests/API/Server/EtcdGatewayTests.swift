@@ -1,7 +1,6 @@
 import HTTPTypes
 import KVService
 import KVStore
-import Logging
 import ModelStore
 import NIOCore
 import ServiceLifecycle
@@ -21,7 +20,7 @@ import Testing
     private static let everything = #"{"key": "AA==", "range_end": "AA=="}"#
 
     @Test func aLoginIsAnAPIKeyWithItsScopesAndPrefix() async throws {
-        try await Self.run { scene, gateway in
+        try await GatewayScene.run { scene, gateway in
             let (key, reader) = (
                 try await scene.key("read", "write", prefix: "a/", of: "etcd"), try await scene.key("read", of: "etcd")
             )
@@ -59,7 +58,7 @@ import Testing
     }
 
     @Test func nothingIsSilentlyIgnored() async throws {
-        try await Self.run(namespace: "etcd") { _, gateway in
+        try await GatewayScene.run(namespace: "etcd") { _, gateway in
             let unimplemented: [(GatewayEndpoint?, String)] = [
                 (nil, "{}"), (.put, #"{"key": "Yg==", "ttl": 5}"#), (.grant, #"{"TTL": 5, "ID": 7}"#),
                 (.transaction, #"{"success": [{"request_put": {"key": "Yg==", "ttl": 5}}]}"#),
@@ -77,9 +76,9 @@ import Testing
     }
 
     @Test func aRecoveryCompactsAllEarlierRevisions() async throws {
-        try await Self.run(namespace: "etcd") { scene, gateway in
+        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
             let revision = try #require(await gateway.send(.put, Self.inside).json["header"]["revision"].string)
-            scene.server.backend.recoveredAt = try await gateway.present()
+            scene.server.backend.recoveredAt = try await gateway.service.database.snapshot().timestamp
             expect(await gateway.send(.range, #"{"key": "YS8x", "revision": \#(revision)}"#).error == .compacted)
             let watch = await gateway.send(
                 .watch,
@@ -91,14 +90,14 @@ import Testing
     }
 
     @Test func aWatchHasAChunkForEachMessageAndEndsWithItsKey() async throws {
-        try await Self.run { scene, gateway in
+        try await GatewayScene.run { scene, gateway in
             let (key, writer) = (try await scene.key("read", of: "etcd"), try await scene.key("write", of: "etcd"))
             let request = Self.post(
                 "/v3alpha/watch",
                 #"{"create_request": \#(Self.everything)}"#,
                 "Authorization: \(key.secret)"
             )
-            let stream = try await Self.serve(gateway, scene) { port, _ in
+            let stream = try await GatewayScene.serve(gateway, scene) { port, _ in
                 try await RawConnection.with(port: port, sending: request) { connection in
                     _ = try await connection.receive(until: "\"created\":true}}\n\r\n")
                     _ = await gateway.send(.put, Self.inside, as: writer.secret)
@@ -113,8 +112,8 @@ import Testing
     }
 
     @Test func withoutALoginBrowsersAreRefusedAndAShutdownEndsWatches() async throws {
-        try await Self.run(namespace: "etcd") { scene, gateway in
-            try await Self.serve(gateway, scene) { port, group in
+        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
+            try await GatewayScene.serve(gateway, scene) { port, group in
                 let request = Self.post("/v3/kv/put", Self.inside, "Origin: https://example.org")
                 let refusal = try await RawConnection.with(port: port, sending: request) {
                     try await $0.receive(until: "}")
@@ -131,38 +130,6 @@ import Testing
         }
     }
 
-    private static func run(
-        namespace: String? = nil,
-        _ script: @Sendable (NamespaceScene, Gateway) async throws -> Void
-    ) async throws {
-        try await NamespaceScene.run { scene in
-            let body = #"{"name": "etcd", "keyMetadata": true}"#
-            expect(try await scene.client.send(.post, "/v1/namespaces", body: body).json["keyMetadata"] == .bool(true))
-            var options = GatewayOptions(host: "127.0.0.1", port: 0)
-            options.namespace = namespace
-            let authentication = scene.server.service.pageServices.api.sessions.authentication
-            try await script(scene, Gateway(options, platform: scene.server.platform, authentication: authentication))
-        }
-    }
-
-    private static func serve<Value>(
-        _ gateway: Gateway,
-        _ scene: NamespaceScene,
-        _ script: (_ port: Int, ServiceGroup) async throws -> Value
-    ) async throws -> Value {
-        let (ports, serving) = AsyncStream.makeStream(of: Int.self)
-        let logger = Logger(label: "test") { JSONLogHandler(label: $0, level: .critical) }
-        let listener = GatewayListener(gateway, sharing: scene.server.service.resources, logger: logger) {
-            serving.yield($0)
-        }
-        let group = ServiceGroup(services: [listener], logger: logger)
-        async let running: Void = group.run()
-        let value = try await script(try #require(await ports.first { _ in true }), group)
-        await group.triggerGracefulShutdown()
-        try await running
-        return value
-    }
-
     private static func post(_ path: String, _ body: String, _ header: String) -> String {
         "POST \(path) HTTP/1.1\r\nHost: a\r\n\(header)\r\nContent-Length: \(body.utf8.count)\r\n\r\n\(body)"
     }
@@ -175,12 +142,16 @@ extension Gateway {
         _ body: String,
         as token: String? = nil
     ) async -> (json: ReadJSON, error: EtcdError?) {
-        let call = Gateway.Call(endpoint: endpoint, token: token, isFromBrowser: false, address: "127.0.0.1")
+        let call = Gateway.Call(endpoint: endpoint, token: token, isFromBrowser: false, peer: Peer(nil, budget: budget))
         var (last, failure) = (JSON.null, EtcdError?.none)
-        switch await respond(to: call, ByteBuffer(string: body), Holding(budget)) {
-        case .message(let json): last = json
-        case .failure(let error): failure = error
-        case .watch(let stream): try? await stream.run { last = $0 }
+        do {
+            if endpoint == .watch {
+                try await JSONWatch(self, call, .json(ByteBuffer(string: body))).run { last = $0 }
+            } else {
+                last = try await reply(to: call, .json(ByteBuffer(string: body))).answer.json
+            }
+        } catch {
+            failure = EtcdError(error)
         }
         return (ReadJSON(Array(last.text.readableBytesView)), failure)
     }

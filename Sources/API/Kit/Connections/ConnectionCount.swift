@@ -15,7 +15,7 @@ package final class ConnectionCount: Sendable {
     package var refused: Int { rejected.load(ordering: .relaxed) }
 
     /// Counts a new connection and returns whether it is within the limit.
-    func enter() -> Bool {
+    package func enter() -> Bool {
         let (_, open) = opened.add(1, ordering: .relaxed)
         guard open > limit else { return true }
         rejected.add(1, ordering: .relaxed)

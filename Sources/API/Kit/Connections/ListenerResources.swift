@@ -6,7 +6,7 @@ package import NIOSSL
 package final class ListenerResources: Sendable {
     package let connections: ConnectionCount
     package let metrics: RequestMetrics
-    private let options: HTTPOptions
+    package let options: HTTPOptions
     private let logger: Logger
 
     package init(_ options: HTTPOptions, metrics: RequestMetrics, logger: Logger) {

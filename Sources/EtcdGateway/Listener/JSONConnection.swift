@@ -1,13 +1,14 @@
 internal import APIKit
 internal import HTTPTypes
+internal import KVService
 internal import NIOCore
 internal import NIOHTTPTypes
 
-/// Serves one connection's requests, one at a time, each on a task.
+/// Serves the JSON requests of one HTTP/1.1 connection, one at a time, each on a task.
 ///
 /// It is not a route of the HTTP server, because a watch must end with its connection, and because some clients need each
 /// message of a stream in a chunk of its own.
-final class GatewayConnection: ChannelInboundHandler {
+final class JSONConnection: ChannelInboundHandler {
     typealias InboundIn = HTTPRequestPart
     typealias OutboundOut = HTTPResponsePart
 
@@ -22,7 +23,7 @@ final class GatewayConnection: ChannelInboundHandler {
     /// What remains to be sent of a response, and its memory.
     private struct Ending {
         let parts: [HTTPResponsePart]
-        let reservations: [MemoryBudget.Reservation]
+        var memory: [Share] = []
     }
 
     private enum State {
@@ -31,19 +32,19 @@ final class GatewayConnection: ChannelInboundHandler {
         case responding(Task<Void, Never>, isWatch: Bool)
     }
 
-    /// The base64 of etcd's 1.5 MiB.
-    private static let maxBodyBytes = 2 << 20
+    /// The base64 of etcd's 1.5 MiB, and of the keys around it.
+    private static let maxBodyBytes = 2 << 20 + 64 << 10
 
     private let gateway: Gateway
     private let observer: GatewayObserver
+    private let peer: Peer
     private var state = State.idle
     private var closesAfterResponse = false
     private var isQuiescing = false
-    private var address = ""
 
-    init(_ gateway: Gateway, _ observer: GatewayObserver) { (self.gateway, self.observer) = (gateway, observer) }
-
-    func handlerAdded(context: ChannelHandlerContext) { address = context.remoteAddress?.ipAddress ?? "" }
+    init(_ gateway: Gateway, _ observer: GatewayObserver, _ peer: Peer) {
+        (self.gateway, self.observer, self.peer) = (gateway, observer, peer)
+    }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         switch (unwrapInboundIn(data), exchange(&state, with: .idle)) {
@@ -52,7 +53,7 @@ final class GatewayConnection: ChannelInboundHandler {
                 endpoint: GatewayEndpoint(head.method, path: head.path ?? ""),
                 token: head.headerFields[.authorization],
                 isFromBrowser: head.headerFields.contains(.origin),
-                address: address
+                peer: peer
             )
             // The refusal of a HEAD has a body, which its client would take for the next response.
             if head.method == .head || head.headerFields[.connection]?.lowercased() == "close" {
@@ -87,7 +88,7 @@ final class GatewayConnection: ChannelInboundHandler {
     private func append(_ part: ByteBuffer, to request: inout Request) {
         guard request.refusal == nil else { return }
         let fits = request.body.readableBytes + part.readableBytes <= Self.maxBodyBytes
-        guard fits, let reservation = gateway.budget.reserve(part.readableBytes + 64) else {
+        guard fits, let reservation = peer.reserve(for: part) else {
             request = Request(call: request.call, refusal: fits ? .tooManyRequests : .tooLarge)
             return
         }
@@ -103,7 +104,7 @@ final class GatewayConnection: ChannelInboundHandler {
         let ending = context.eventLoop.makePromise(of: Ending.self)
         ending.futureResult.assumeIsolated().whenSuccess { self.finish($0, context) }
         let task = Task { [request, gateway, observer, channel = context.channel] in
-            ending.succeed(await GatewayConnection.serve(request, gateway, observer, channel))
+            ending.succeed(await JSONConnection.serve(request, gateway, observer, channel))
         }
         state = .responding(task, isWatch: isWatch)
     }
@@ -114,47 +115,46 @@ final class GatewayConnection: ChannelInboundHandler {
         _ observer: GatewayObserver,
         _ channel: any Channel
     ) async -> Ending {
-        let (start, holding) = (WallClock.monotonicNanoseconds(), Holding(gateway.budget))
-        let response: Gateway.Response
-        if let refusal = request.refusal {
-            response = .failure(refusal)
-        } else {
-            response = await gateway.respond(to: request.call, request.body, holding)
+        let (start, call) = (WallClock.monotonicNanoseconds(), request.call)
+        let isStream = call.endpoint?.isStream == true
+        do {
+            if let refusal = request.refusal { throw refusal }
+            if call.endpoint == .watch {
+                let watch = try await JSONWatch(gateway, call, .json(request.body))
+                observer.record(call, status: 200, since: start)
+                await stream(watch, to: channel)
+                return Ending(parts: [.end(nil)])
+            }
+            let reply = try await gateway.reply(to: call, .json(request.body))
+            observer.record(call, status: 200, since: start)
+            let text = isStream ? line(reply.answer.streamed) : reply.answer.json.text
+            return Ending(parts: response(.ok, text), memory: reply.memory)
+        } catch {
+            let error = EtcdError(error)
+            observer.record(call, status: error.code.status.code, since: start)
+            return Ending(parts: response(error.code.status, isStream ? line(error.streamed) : error.json.text))
         }
-        let status: HTTPResponse.Status = if case .failure(let error) = response { error.code.status } else { .ok }
-        observer.record(request.call, status: status.code, since: start)
-        let parts = await lastParts(of: response, status, to: request.call, channel)
-        return Ending(parts: parts, reservations: holding.reservations)
     }
 
-    /// Sends a watch's messages until it ends. Returns what remains to be sent of the response.
-    private static func lastParts(
-        of response: Gateway.Response,
-        _ status: HTTPResponse.Status,
-        to call: Gateway.Call,
-        _ channel: any NIOCore.Channel
-    ) async -> [HTTPResponsePart] {
-        let isStream = call.endpoint?.isStream == true
-        var head = HTTPResponse(status: status, headerFields: [.contentType: "application/json"])
-        var text: ByteBuffer
-        switch response {
-        case .message(let json): text = json.text
-        case .failure(let error): text = (isStream ? error.streamed : error.json).text
-        case .watch(let stream):
-            channel.write(HTTPResponsePart.head(head), promise: nil)
-            try? await stream.run { json in
-                var text = json.text
-                text.writeStaticString("\n")
-                try await channel.writeAndFlush(HTTPResponsePart.body(text)).get()
-            }
-            return [.end(nil)]
-        }
-        if isStream { text.writeStaticString("\n") }
-        head.headerFields[.contentLength] = String(text.readableBytes)
-        return [.head(head), .body(text), .end(nil)]
+    private static func stream(_ watch: JSONWatch, to channel: any Channel) async {
+        let head = HTTPResponse(status: .ok, headerFields: [.contentType: "application/json"])
+        channel.write(HTTPResponsePart.head(head), promise: nil)
+        try? await watch.run { try await channel.writeAndFlush(HTTPResponsePart.body(line($0))).get() }
+    }
+
+    private static func line(_ json: JSON) -> ByteBuffer {
+        var text = json.text
+        text.writeStaticString("\n")
+        return text
+    }
+
+    private static func response(_ status: HTTPResponse.Status, _ text: ByteBuffer) -> [HTTPResponsePart] {
+        let fields: HTTPFields = [.contentType: "application/json", .contentLength: String(text.readableBytes)]
+        return [.head(HTTPResponse(status: status, headerFields: fields)), .body(text), .end(nil)]
     }
 
     private func finish(_ ending: Ending, _ context: ChannelHandlerContext) {
+        if peer.isRefused { closesAfterResponse = true }
         let sent = context.eventLoop.makePromise(of: Void.self)
         for part in ending.parts {
             switch part {

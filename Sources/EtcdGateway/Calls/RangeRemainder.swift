@@ -1,0 +1,43 @@
+internal import KVService
+internal import KVStore
+internal import NIOCore
+
+/// The keys of a large response that are read only as the client takes them.
+///
+/// A message begins with its length, so they were measured before, at the same revision. Its fields may come in any
+/// order, so they follow all others.
+struct RangeRemainder: Sendable {
+    private let content: RecordSource.Content
+    private let unread: RangeResult.Unread
+    private let view: NamespaceView
+    private let revision: Timestamp
+
+    init(_ request: RangeRequest, _ unread: RangeResult.Unread, in view: NamespaceView, at revision: Timestamp) {
+        (content, self.unread, self.view, self.revision) = (request.content, unread, view, revision)
+    }
+
+    var sizeBytes: Int { unread.sizeBytes }
+
+    func send(_ send: (ByteBuffer) async throws -> Void) async throws {
+        var left = unread
+        while left.keys > 0 {
+            let (page, memory) = try await retryingDuringOutage {
+                try await view.read(at: revision) { source, _ in
+                    let page = try await source.page(left.selection, content, limit: left.keys)
+                    return (page, try view.shares.reserve(bytes: 2 * Holding.size(of: page.records)))
+                }
+            }
+            let part = Answer().with(2, "kvs", records: page.records)
+            left.keys -= page.records.count
+            left.sizeBytes -= part.sizeBytes
+            guard left.keys == 0 ? left.sizeBytes == 0 : left.sizeBytes > 0 && page.rest != nil else {
+                throw EtcdError(.unavailable, "gala: the revision was lost while it was being sent")
+            }
+            left.selection = page.rest ?? left.selection
+            var bytes = ByteBufferAllocator().buffer(capacity: part.sizeBytes)
+            part.write(to: &bytes)
+            if !page.records.isEmpty { try await send(bytes) }
+            withExtendedLifetime(memory) {}
+        }
+    }
+}

@@ -1,0 +1,67 @@
+internal import DomainAPIKeys
+internal import KVService
+internal import NIOCore
+
+/// The task of one call: it passes the requests to the gateway, and the responses to the stream's event loop.
+struct GRPCResponder: Sendable {
+    let gateway: Gateway
+    let call: Gateway.Call
+    let stream: NIOLoopBound<GRPCStream>
+
+    /// Serves a unary call.
+    func serve(_ body: Body) async {
+        do {
+            try Task.checkCancellation()
+            let reply = try await gateway.reply(to: call, body)
+            let message = GRPC.message(reply.answer, followingBytes: reply.remainder?.sizeBytes ?? 0)
+            guard let remainder = reply.remainder else { return complete(.success(message), keeping: reply.memory) }
+            try await send(message)
+            try await remainder.send { try await send($0) }
+            complete(.success(nil), keeping: reply.memory)
+        } catch {
+            complete(.failure(EtcdError(error)))
+        }
+    }
+
+    /// Serves a stream of watches or of renewals.
+    func serve(_ inbox: Inbox) async {
+        do {
+            _ = try await gateway.open(call, for: [call.endpoint == .watch ? .read : .write])
+            onLoop { $0.writeHeaders() }
+            if call.endpoint == .watch {
+                try await WatchSession(gateway, call) { try await send($0) }.run(inbox)
+            } else {
+                try await inbox.forEachBatch { requests in
+                    try await send(retryingDuringOutage { try await gateway.keepAlive(call, requests) })
+                }
+            }
+            complete(.success(nil))
+        } catch {
+            complete(.failure(EtcdError(error)))
+        }
+    }
+
+    func didConsume(bytes: Int) { onLoop { $0.didConsume(bytes: bytes) } }
+
+    /// No other message comes between them.
+    private func send(_ answers: [Answer]) async throws {
+        var bytes = GRPC.message(answers[0])
+        for answer in answers.dropFirst() { bytes.writeImmutableBuffer(GRPC.message(answer)) }
+        try await send(bytes)
+    }
+
+    private func send(_ bytes: ByteBuffer) async throws {
+        let sent = stream.eventLoop.makePromise(of: Void.self)
+        onLoop { $0.send(bytes, promise: sent) }
+        try await sent.futureResult.get()
+    }
+
+    private func complete(_ result: Result<ByteBuffer?, EtcdError>, keeping memory: [Share] = []) {
+        onLoop { $0.complete(result, keeping: memory) }
+    }
+
+    private func onLoop(_ body: @escaping @Sendable (GRPCStream) -> Void) {
+        if stream.eventLoop.inEventLoop { return body(stream.value) }
+        stream.eventLoop.execute { [stream] in body(stream.value) }
+    }
+}

@@ -1,0 +1,231 @@
+internal import APIKit
+internal import HTTPTypes
+internal import KVService
+internal import NIOCore
+internal import NIOHPACK
+internal import NIOHTTP2
+
+/// The state of one call, on its connection's event loop.
+///
+/// A unary call starts only when its request is complete, so a malformed one changes nothing. Its task is cancelled when
+/// the client resets the stream or its deadline passes.
+final class GRPCStream {
+    private enum State {
+        case receiving
+        /// The request is large, and waits for its window.
+        case queued
+        case running(Task<Void, Never>, Inbox?)
+        /// The trailers are written, or the stream is closed.
+        case finished
+    }
+
+    private static let windowUpdateBytes = 16 << 10
+
+    private let id: HTTP2StreamID
+    private let call: Gateway.Call
+    private let connection: GRPCConnection
+    private let start = WallClock.monotonicNanoseconds()
+    private var state = State.receiving
+    private var request = ByteBuffer()
+    private var reservations: [MemoryBudget.Reservation] = []
+    private var responseMemory: [Share] = []
+    /// Nil once they are written.
+    private var headers: HPACKHeaders? = GRPC.responseHeaders
+    private var isInputOpen = true
+    private var isRecorded = false
+    private var consumedBytes = 0
+    private var unsentWrites = 0
+    /// When the client last began or finished sending or taking a message.
+    private var lastTransfer = NIODeadline.now()
+    private(set) var deadline = NIODeadline.distantFuture
+    /// Zero if the request fits the initial window.
+    private(set) var largeRequestBytes = 0
+
+    var isStreaming: Bool { call.endpoint?.isStream == true }
+    private var loop: any EventLoop { connection.executor.loop }
+
+    init(_ id: HTTP2StreamID, _ head: GRPC.Head, on connection: GRPCConnection) {
+        (self.id, self.connection) = (id, connection)
+        call = Gateway.Call(
+            endpoint: GatewayEndpoint(grpcPath: head.path),
+            token: head.token,
+            isFromBrowser: head.isFromBrowser,
+            peer: connection.peer,
+            requiresLeader: head.requiresLeader
+        )
+    }
+
+    // MARK: The request
+
+    func begin(_ head: GRPC.Head) {
+        guard head.isGRPC else {
+            headers = GRPC.refusalHeaders
+            return finish(.invalid("a request by HTTP/2", "must be a POST of application/grpc. Send JSON by HTTP/1.1."))
+        }
+        guard call.endpoint != nil else { return finish(.unimplemented("the method \(head.path.prefix(100))")) }
+        if let timeout = head.timeout {
+            do { deadline = try .now() + GRPC.timeout(timeout) } catch { return finish(EtcdError(error)) }
+            connection.checkTimeouts(by: deadline)
+        }
+        guard isStreaming else { return }
+        let responder = makeResponder()
+        let inbox = Inbox { responder.didConsume(bytes: $0) }
+        connection.runningCalls += 1
+        // Not on the event loop: one commit may wake thousands of watches.
+        state = .running(Task { await responder.serve(inbox) }, inbox)
+    }
+
+    func receive(_ bytes: ByteBuffer, paddingBytes: Int, isLast: Bool) {
+        if isLast { isInputOpen = false }
+        if case .finished = state { return }
+        guard let reservation = call.peer.reserve(for: bytes) else {
+            return finish(.tooManyRequests)
+        }
+        openWindow(by: paddingBytes)
+        if case .running(_, let inbox?) = state {
+            inbox.append(bytes, reservation)
+        } else {
+            reservations.append(reservation)
+            request.writeImmutableBuffer(bytes)
+            do { try checkLength() } catch { return finish(EtcdError(error)) }
+        }
+        if isLast { receiveEnd() }
+    }
+
+    func receiveEnd() {
+        isInputOpen = false
+        switch state {
+        case .finished: break
+        case .running(_, let inbox): inbox?.finish()
+        case .receiving, .queued:
+            guard let body = try? GRPC.readMessage(from: &request, limit: GRPCLimits.requestBytes) else {
+                return finish(.notOneMessage)
+            }
+            let responder = makeResponder()
+            connection.runningCalls += 1
+            state = .running(Task(executorPreference: connection.executor) { await responder.serve(body) }, nil)
+        }
+    }
+
+    func admitLargeRequest() {
+        guard case .queued = state else { return }
+        (state, lastTransfer) = (.receiving, .now())
+        openWindow(by: largeRequestBytes)
+    }
+
+    func didConsume(bytes: Int) {
+        guard case .running = state else { return }
+        consumedBytes += bytes
+        if consumedBytes >= Self.windowUpdateBytes { openWindow(by: exchange(&consumedBytes, with: 0)) }
+    }
+
+    private func checkLength() throws {
+        guard let length = try GRPC.messageLength(in: request, limit: GRPCLimits.requestBytes) else { return }
+        guard request.readableBytes <= GRPC.prefixBytes + length else { throw EtcdError.notOneMessage }
+        guard largeRequestBytes == 0, GRPC.prefixBytes + length >= GRPCLimits.initialWindowBytes else { return }
+        (state, largeRequestBytes) = (.queued, length)
+        connection.enqueueLargeRequest(self)
+    }
+
+    private func openWindow(by bytes: Int) {
+        if isInputOpen, bytes > 0 { connection.write(.windowUpdate(windowSizeIncrement: bytes), on: id) }
+    }
+
+    private func makeResponder() -> GRPCResponder {
+        GRPCResponder(gateway: connection.gateway, call: call, stream: NIOLoopBound(self, eventLoop: loop))
+    }
+
+    // MARK: The response
+
+    /// - Parameter promise: Succeeds when flow control has let all bytes through to the socket.
+    func send(_ bytes: ByteBuffer, promise: EventLoopPromise<Void>) {
+        guard case .running = state else { return promise.fail(CancellationError()) }
+        if unsentWrites == 0 { lastTransfer = .now() }
+        unsentWrites += 1
+        promise.futureResult.assumeIsolated().whenComplete { _ in
+            self.unsentWrites -= 1
+            self.lastTransfer = .now()
+        }
+        writeHeaders()
+        connection.write(.data(.init(data: .byteBuffer(bytes))), on: id, promise: promise)
+    }
+
+    /// Some clients wait for these before they send a stream's first request.
+    func writeHeaders() {
+        guard case .running = state, let headers = exchange(&headers, with: nil) else { return }
+        if isStreaming { record(nil) }
+        connection.write(.headers(.init(headers: headers)), on: id)
+    }
+
+    /// Called once, when the task ends.
+    ///
+    /// - Parameter memory: That of the last message. It is kept until the stream closes.
+    func complete(_ result: Result<ByteBuffer?, EtcdError>, keeping memory: [Share]) {
+        connection.runningCalls -= 1
+        guard case .running = state else { return }
+        (request, reservations, responseMemory) = (ByteBuffer(), [], memory)
+        switch result {
+        case .failure(let error): finish(error)
+        case .success(let message):
+            writeHeaders()
+            if let message { connection.write(.data(.init(data: .byteBuffer(message))), on: id) }
+            finish(nil)
+        }
+    }
+
+    func finish(_ error: EtcdError?) {
+        guard stop(because: error) else { return }
+        var trailers = GRPC.trailers(isStreaming ? error?.endingStream(requiresLeader: call.requiresLeader) : error)
+        if var headers = exchange(&headers, with: nil) {
+            headers.add(contentsOf: trailers)
+            trailers = headers
+        }
+        // The reset tells the client to stop sending (RFC 9113, section 8.1). It must not overtake the trailers.
+        let sent = isInputOpen ? loop.makePromise(of: Void.self) : nil
+        sent?.futureResult.assumeIsolated().whenSuccess {
+            if self.isInputOpen { self.connection.write(.rstStream(.noError), on: self.id) }
+        }
+        connection.write(.headers(.init(headers: trailers, endStream: true)), on: id, promise: sent)
+    }
+
+    func didClose() {
+        isInputOpen = false
+        stop(because: .cancelled)
+    }
+
+    func checkTimeouts(at now: NIODeadline) {
+        if now >= deadline { return finish(.deadlineExceeded) }
+        guard now - lastTransfer >= connection.transferTimeout else { return }
+        switch state {
+        case .queued: break
+        case .receiving: finish(EtcdError(.unavailable, "gala: the request did not arrive in time"))
+        case .running: if unsentWrites > 0 { connection.abandon(id) }
+        case .finished: connection.abandon(id)
+        }
+    }
+
+    /// Returns false if the call had ended before.
+    @discardableResult
+    private func stop(because error: EtcdError?) -> Bool {
+        switch exchange(&state, with: .finished) {
+        case .finished: return false
+        case .running(let task, _): if error != nil { task.cancel() }
+        case .receiving, .queued: (request, reservations) = (ByteBuffer(), [])
+        }
+        (deadline, lastTransfer) = (.distantFuture, .now())
+        record(error)
+        return true
+    }
+
+    /// A stream is counted when it opens, so that its lifetime is not taken for a latency.
+    private func record(_ error: EtcdError?) {
+        guard !exchange(&isRecorded, with: true) else { return }
+        connection.observer.record(call, status: error?.code.status.code ?? 200, since: start)
+    }
+}
+
+extension EtcdError {
+    fileprivate static let notOneMessage = invalid("the request", "must be exactly one complete message")
+    fileprivate static let cancelled = EtcdError(.cancelled, "context canceled")
+    fileprivate static let deadlineExceeded = EtcdError(.deadlineExceeded, "context deadline exceeded")
+}

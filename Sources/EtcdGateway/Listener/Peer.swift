@@ -1,0 +1,49 @@
+internal import APIKit
+internal import APIStore
+internal import KVService
+internal import NIOCore
+internal import Synchronization
+
+/// The client of one connection. After its first call, the connection and its requests count for that call's namespace.
+final class Peer: Sendable {
+    private struct State {
+        var namespace: NamespaceID?
+        var budget: MemoryBudget
+        var isRefused = false
+    }
+
+    let address: String
+    let certificate: CertifiedKey?
+    private let channel: (any Channel)?
+    /// Logins and renewals arrive even if others have used up the shared memory.
+    private let allowance = MemoryBudget(limitBytes: 8 << 10)
+    private let state: Mutex<State>
+
+    /// - Parameter budget: For requests, until the namespace is known.
+    init(_ channel: (any Channel)?, budget: MemoryBudget) {
+        self.channel = channel
+        address = channel?.remoteAddress?.ipAddress ?? ""
+        certificate = channel.flatMap(ClientCertificates.key)
+        state = Mutex(State(budget: budget))
+    }
+
+    /// Whether the namespace has too many connections, so that this one must close after its responses.
+    var isRefused: Bool { state.withLock { $0.isRefused } }
+
+    /// Reserves the memory for a part of a request.
+    func reserve(for part: ByteBuffer) -> MemoryBudget.Reservation? {
+        let bytes = part.readableBytes + 64
+        return allowance.reserve(bytes) ?? state.withLock { $0.budget }.reserve(bytes)
+    }
+
+    func enter(_ view: NamespaceView) throws {
+        guard let channel, state.withLock({ $0.namespace != view.namespace.id }) else { return }
+        do {
+            try view.admit(channel)
+            state.withLock { $0 = State(namespace: view.namespace.id, budget: view.budget) }
+        } catch {
+            state.withLock { $0.isRefused = true }
+            throw error
+        }
+    }
+}

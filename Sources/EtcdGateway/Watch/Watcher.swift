@@ -1,0 +1,121 @@
+internal import APIKit
+internal import DomainAPIKeys
+internal import KVService
+internal import KVStore
+
+/// One watch. It reads the next writes only when the client has taken the previous ones.
+struct Watcher: Sendable {
+    /// Sends messages with no other between them.
+    typealias Send = ([Answer]) async throws -> Void
+
+    /// How long an idle watch outlives its API key.
+    private static let wait = Duration.seconds(2)
+    private static let progressInterval = Duration.seconds(10)
+
+    let view: NamespaceView
+    /// The first messages: that it was created, and that it has ended if it cannot run.
+    private(set) var confirmation: [Answer] = []
+    private let gateway: Gateway
+    private let request: WatchRequest
+    private let caller: Caller?
+    private var watch: Watch?
+
+    var canRun: Bool { watch != nil }
+
+    init(_ request: WatchRequest, _ gateway: Gateway, _ call: Gateway.Call, in group: WatchGroup?) async throws {
+        (self.request, self.gateway) = (request, gateway)
+        (view, caller) = try await gateway.open(call, for: [.read])
+        if request.span.isOneKey { try view.scope.check(request.span.key) }
+        let present = try await view.present()
+        guard !request.span.isEmpty, request.start != .zero else {
+            let reason = request.span.isEmpty ? "mvcc: watcher range is empty" : EtcdError.compacted.message
+            confirmation = [gateway.header(present.revision).refusingWatch(because: reason)]
+            return
+        }
+        confirmation = [header(present.revision).with(3, "created", flag: true)]
+        do {
+            watch = try await view.watch(request.span.selection, from: request.start, present, in: group)
+        } catch let error as CompactedError {
+            confirmation.append(ending(compactedAt: error.floor))
+        }
+    }
+
+    /// Sends events until their history is gone, and then says so.
+    ///
+    /// - Parameter batchBytes: Commits share a message until it has this size.
+    /// - Throws: `CancellationError`, or an error after which the client must watch again.
+    func run(batchBytes: Int, _ send: Send) async throws {
+        guard var watch else { return }
+        var (sentThrough, lastSent) = (watch.cursor.timestamp, ContinuousClock.now)
+        do {
+            while true {
+                let page = try await nextPage(of: &watch)
+                if try await deliver(page.commits[...], batchBytes: batchBytes, send) { lastSent = .now }
+                withExtendedLifetime(page) {}
+                sentThrough = watch.cursor.timestamp
+                if request.reportsProgress, ContinuousClock.now - lastSent >= Self.progressInterval {
+                    try await reportProgress(through: sentThrough, send)
+                    lastSent = .now
+                }
+            }
+        } catch let error where EtcdError(error) == .compacted {
+            let floor = try await retryingDuringOutage { try await view.compactRevision(after: sentThrough) }
+            try await send([ending(compactedAt: floor)])
+        }
+    }
+
+    /// Call it once the client knows of the watch's end, or can get no further message.
+    func leaveGroup() { watch?.leaveGroup() }
+
+    private func nextPage(of watch: inout Watch) async throws -> SharedCommits {
+        try Task.checkCancellation()
+        // After a shortage of memory it reads the page again, because keeping it would take that memory.
+        let page = try await retryingDuringOutage {
+            var advanced = watch
+            let page = try await view.shares.share(advanced.nextEnvelopes(wait: Self.wait).commits)
+            watch = advanced
+            return page
+        }
+        try Task.checkCancellation()
+        if let caller, await gateway.authentication.isRevoked(caller) { throw EtcdError.invalidToken }
+        return page
+    }
+
+    /// Returns whether the filters have left an event.
+    private func deliver(_ commits: ArraySlice<WatchPage.Commit>, batchBytes: Int, _ send: Send) async throws -> Bool {
+        var (rest, hasSent) = (commits, false)
+        while !rest.isEmpty {
+            let batch = try await retryingDuringOutage { try await EventBatch(beginning: rest, request, in: view) }
+            rest = rest.dropFirst(batch.commitCount)
+            let messages = batch.messages(ofBytes: batchBytes, header)
+            if messages.isEmpty { continue }
+            try await send(messages)
+            withExtendedLifetime(batch) {}
+            hasSent = true
+        }
+        return hasSent
+    }
+
+    private func reportProgress(through timestamp: Timestamp, _ send: Send) async throws {
+        // The client resumes after the reported revision, which must not take it back before its start.
+        guard let revision = try? await view.revision(at: timestamp), revision.next >= request.start ?? .zero else {
+            return
+        }
+        try await send([header(revision)])
+    }
+
+    private func ending(compactedAt floor: Timestamp) -> Answer {
+        header(.zero).with(4, "canceled", flag: true).with(5, "compact_revision", integer: floor.rawValue)
+    }
+
+    private func header(_ revision: Timestamp) -> Answer {
+        gateway.header(revision).with(2, "watch_id", integer: request.id)
+    }
+}
+
+extension Answer {
+    func refusingWatch(because reason: String) -> Answer {
+        with(2, "watch_id", integer: WatchRequest.noID).with(3, "created", flag: true).with(4, "canceled", flag: true)
+            .with(6, "cancel_reason", text: reason)
+    }
+}

@@ -1,0 +1,251 @@
+import KVService
+import NIOCore
+import NIOHTTP2
+import ServiceLifecycle
+import TestAssertions
+import Testing
+
+@testable import APITestSupport
+@testable import EtcdGateway
+
+/// The gateway's gRPC transport and streams. The trials in `Tests/EndToEnd/Etcd` use etcd's own clients.
+@Suite(.timeLimit(.minutes(2))) struct EtcdGRPCTests {
+    private static let progress = Answer().with(3, "progress_request", message: Answer())
+
+    // MARK: Transport
+
+    @Test func concurrentPutsBetweenPingsAndResetsAreAppliedOnce() async throws {
+        try await Self.run { client in
+            var calls: [HTTP2StreamID] = []
+            for _ in 0..<250 {
+                calls.append(client.start("KV/Put", .key("a", "1")))
+                client.write(.rstStream(.cancel), on: client.open("KV/Put"))
+                try await client.ping()
+            }
+            var revisions: Set<Int64> = []
+            for call in calls { revisions.insert(try await client.next(on: call).revision) }
+            let found = try await client.call("KV/Range", .key("a"))
+            #expect(revisions.count == 250 && found.list(2)[0][4] == 250 && found.revision == revisions.max())
+        }
+    }
+
+    @Test func aGoAwayForExceedingALimitNamesTheAcceptedStreams() async throws {
+        try await Self.run { client in
+            try await client.call("KV/Put", .key("a"))
+            let last = client.open("KV/Put")
+            for _ in 0..<2 { client.send(bytes: [], on: last) }
+            expect(try await client.goAway() == last)
+        }
+    }
+
+    @Test func badRequestsFailAtOnceAndChangeNothing() async throws {
+        try await Self.run { client in
+            let put = Array(buffer: GRPC.message(.key("a")))
+            let cases: [(bytes: [UInt8], isLast: Bool, error: String)] = [
+                ([0, 0x7F, 0, 0, 0], false, "etcdserver: request is too large"),
+                ([1, 0, 0, 0, 0], false, "compression"),
+                (put + put, false, "exactly one"), (put.dropLast(), true, "exactly one"),
+                ([0, 0, 0, 0, 1, 0x0A], true, "not valid"),
+            ]
+            for (bytes, isLast, error) in cases {
+                let id = client.open("KV/Put")
+                client.send(bytes: bytes, on: id, isLast: isLast)
+                expect(try await client.end(of: id)?.message.contains(error) == true, "\(error)")
+            }
+            let large = Answer.key("a", String(repeating: "v", count: ServiceLimits.largeValueBytes + 1))
+            expect(try await client.end(of: client.start("KV/Put", large)) == .tooLarge)
+            expect(try await client.end(of: client.open("Maintenance/Snapshot"))?.code == .unimplemented)
+            expect(try await client.end(of: client.open("Watch/Watch", timeout: "1m"))?.code == .deadlineExceeded)
+            expect(try await client.call("KV/Range", .key("a"))[4] == 0)
+        }
+    }
+
+    @Test func aShutdownEndsStreamsAndFinishesAcceptedCalls() async throws {
+        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
+            try await GatewayScene.serve(gateway, scene) { port, group in
+                try await GRPCTestClient.with(port: port) { client in
+                    let (watch, put) = (client.start("Watch/Watch", .watch(.key("a"))), client.open("KV/Put"))
+                    try await client.ping()
+                    await group.triggerGracefulShutdown()
+                    expect(try await client.goAway() == put)
+                    expect(try await client.end(of: watch) == .stopped)
+                    client.send(.key("a"), on: put, isLast: true)
+                    expect(try await client.end(of: put) == nil)
+                }
+            }
+        }
+    }
+
+    // MARK: Keys
+
+    @Test func aLargeResponseIsStreamedFromOneRevision() async throws {
+        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
+            try await GatewayScene.serve(gateway, scene) { port, _ in
+                try await GRPCTestClient.with(port: port, windowBytes: 1_000) { client in
+                    let value = String(repeating: "v", count: ServiceLimits.largeValueBytes)
+                    let keys = (10..<24).map { "k\($0)" }
+                    // Together they exceed what a namespace may have in flight.
+                    for put in keys.map({ client.start("KV/Put", .key($0, value)) }) {
+                        _ = try await client.next(on: put)
+                    }
+                    let range = client.start("KV/Range", .key("k", "l").with(3, "limit", integer: 13))
+                    try await client.awaitFirstBytes(on: range)
+                    try await client.call("KV/DeleteRange", .key("k20", "l"))
+                    expect(try await gateway.service.open("etcd").load.heldBytes < Holding.maxBytes)
+                    client.write(.windowUpdate(windowSizeIncrement: 1 << 30), on: range)
+                    let found = try await client.next(on: range)
+                    #expect(found.list(2).map { $0.text(1) } == keys.dropLast() && found[3] == 1 && found[4] == 14)
+                    expect(found.list(2).allSatisfy { $0.text(5) == value })
+                    expect(try await client.end(of: range) == nil)
+                }
+            }
+        }
+    }
+
+    @Test func eachPageCountsWhatIsLeftOfItsRevision() async throws {
+        try await Self.run { client in
+            var revision: Int64 = 0
+            for number in 0..<10 { revision = try await client.call("KV/Put", .key("k\(number)")).revision }
+            func page(after number: Int, at revision: Int64) async throws -> ProtobufFields {
+                let range = Answer.key("k\(number)\0", "l").with(3, "limit", integer: 2)
+                return try await client.call("KV/Range", range.with(4, "revision", integer: revision))
+            }
+            expect(try await page(after: 0, at: 0)[4] == 9)
+            try await client.call("KV/DeleteRange", .key("k8"))
+            // The next page, one after a page from another node, an earlier one, and the last one.
+            for number in [2, 6, 1, 7] {
+                let found = try await page(after: number, at: revision)
+                #expect(found[4] == 9 - number && (found[3] == 1) == (number < 7))
+            }
+            expect(try await page(after: 3, at: 0)[4] == 5)
+        }
+    }
+
+    @Test func aConditionalUpdateSucceedsOnlyOnItsRevision() async throws {
+        try await Self.run { client in
+            func update(from revision: Int64) async throws -> ProtobufFields {
+                let request = Answer.transaction([Answer().with(2, "request_put", message: .key("a", "1"))])
+                    .with(1, "compare", message: .comparison("a", modified: revision))
+                    .with(3, "failure", message: Answer().with(1, "request_range", message: .key("a")))
+                return try await client.call("KV/Txn", request)
+            }
+            let created = try await update(from: 0).revision
+            let modified = try await update(from: created).revision
+            for stale in [0, created, -1, .max] {
+                let failed = try await update(from: stale)
+                let record = try #require(failed.list(3).first?.list(1).first?.list(2).first)
+                #expect(failed[2] == 0 && failed.revision == modified)
+                #expect([record[2], record[3], record[4]] == [created, modified, 2])
+            }
+        }
+    }
+
+    // MARK: Streams
+
+    @Test func watchesShareAStreamAndEndSeparately() async throws {
+        try await Self.run { client in
+            let first = try await client.call("KV/Put", .key("a")).revision
+            let floor = try await client.call("KV/Put", .key("a")).revision
+            let compaction = Answer().with(1, "revision", integer: floor)
+            try await client.call("KV/Compact", compaction)
+            expect(try await client.end(of: client.start("KV/Compact", compaction)) == .compacted)
+            let stream = client.open("Watch/Watch")
+            let chosen = Answer.key("b").with(7, "watch_id", integer: 1)
+            for request in [.key("a"), .key("b", "a"), chosen, chosen, .key("a").with(3, "start", integer: first)] {
+                client.send(.watch(request), on: stream)
+            }
+            client.send(Answer().with(2, "cancel_request", message: Answer()), on: stream, isLast: true)
+            // The id, and whether it is created, cancelled and compacted.
+            let expected: [[Int64]] = [
+                [0, 1, 0, 0], [-1, 1, 1, 0], [1, 1, 0, 0], [-1, 1, 1, 0], [2, 1, 0, 0], [2, 0, 1, floor], [0, 0, 1, 0],
+            ]
+            for fields in expected {
+                let response = try await client.next(on: stream)
+                #expect((2...5).map { response[$0] } == fields && response.list(1).count == 1)
+            }
+            for key in ["a", "b"] { try await client.call("KV/Put", .key(key)) }
+            expect(try await client.next(on: stream)[2] == 1)
+        }
+    }
+
+    @Test func progressFollowsTheEventsOfAllWatches() async throws {
+        try await Self.run { client in
+            var revisions: [Int64] = []
+            for number in 0..<20 { revisions.append(try await client.call("KV/Put", .key("a", "\(number)")).revision) }
+            let stream = client.open("Watch/Watch")
+            let replay = Answer.key("a").with(3, "start", integer: revisions[0]).with(6, "prev_kv", flag: true)
+            for request in [.watch(.key("idle")), .watch(replay), Self.progress] { client.send(request, on: stream) }
+            var responses = [try await client.next(on: stream)]
+            while responses.last?[2] != -1 { responses.append(try await client.next(on: stream)) }
+            let events = responses.flatMap { $0.list(11) }
+            #expect(events.map { $0.list(2)[0][3] } == revisions && responses.last?.revision == revisions.last)
+            #expect(events.flatMap { $0.list(3) }.map { $0[3] } == revisions.dropLast())
+            #expect(responses.count < 10)
+        }
+    }
+
+    @Test func aLargeRevisionIsSplitOnlyOnRequest() async throws {
+        try await Self.run { client in
+            for key in ["a", "b"] { try await client.call("KV/Put", .key(key, String(repeating: "v", count: 600_000))) }
+            let revision = try await client.call("KV/DeleteRange", .key("a", "c")).revision
+            let request = Answer.key("a", "c").with(3, "start", integer: revision).with(6, "prev_kv", flag: true)
+            for (isAllowed, flags) in [(false, [0]), (true, [1, 0])] {
+                let stream = client.start("Watch/Watch", .watch(request.with(8, "fragment", flag: isAllowed)))
+                _ = try await client.next(on: stream)
+                for flag in flags {
+                    let response = try await client.next(on: stream)
+                    #expect(response[7] == flag && response.list(11).count == 2 / flags.count)
+                }
+            }
+        }
+    }
+
+    @Test func renewalsAreAnsweredInOrderBeyondTheWindow() async throws {
+        try await Self.run { client in
+            let lease = try await client.call("Lease/LeaseGrant", Answer().with(1, "TTL", integer: 600))[2]
+            let stream = client.open("Lease/LeaseKeepAlive")
+            let ids = (0..<4_500).map { $0 % 3 == 0 ? lease + 1 : lease }
+            let bytes = ids.flatMap { Array(buffer: GRPC.message(Answer().with(1, "ID", integer: $0))) }
+            #expect(bytes.count > GRPCLimits.initialWindowBytes)
+            client.send(bytes: bytes, on: stream, isLast: true)
+            for id in ids {
+                let response = try await client.next(on: stream)
+                expect(response[2] == id && response[3] == (id == lease ? 600 : 0))
+            }
+            expect(try await client.end(of: stream) == nil)
+        }
+    }
+
+    @Test func aStreamNeedsAKeyAndEndsWithItOrWithAReset() async throws {
+        try await GatewayScene.run { scene, gateway in
+            let key = try await scene.key("read", "write", prefix: "a/", of: "etcd")
+            try await GatewayScene.serve(gateway, scene) { port, _ in
+                try await GRPCTestClient.with(port: port) { client in
+                    expect(try await client.end(of: client.open("Watch/Watch")) == .noUser)
+                    client.token = try await client.call("Auth/Authenticate", .key("name", key.secret)).text(2)
+                    expect(try await client.end(of: client.start("KV/Compact", Answer())) == .permissionDenied)
+                    let (reset, kept) = (client.open("Watch/Watch"), client.open("Watch/Watch"))
+                    for stream in [reset, kept] {
+                        for name in ["b", "a/1"] { client.send(.watch(.key(name)), on: stream) }
+                        expect(try await client.next(on: stream).text(6).hasSuffix("etcdserver: permission denied"))
+                        expect(try await client.next(on: stream)[2] == 0)
+                    }
+                    client.write(.rstStream(.cancel), on: reset)
+                    while try await gateway.service.open("etcd").load.waiters != 1 {
+                        try await client.call("KV/Put", .key("a/2"))
+                    }
+                    try await scene.revoke(key)
+                    client.send(Self.progress, on: kept)
+                    expect(try await client.end(of: kept) == .invalidToken)
+                }
+            }
+        }
+    }
+
+    private static func run(_ script: @Sendable (GRPCTestClient) async throws -> Void) async throws {
+        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
+            try await GatewayScene.serve(gateway, scene) { port, _ in try await GRPCTestClient.with(port: port, script)
+            }
+        }
+    }
+}

@@ -1,0 +1,46 @@
+import HTTPTypes
+import Logging
+import ServiceLifecycle
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APIKit
+@testable import APIPlatform
+@testable import APITestSupport
+@testable import EtcdGateway
+
+/// A gateway on the model store, with the namespace `etcd`.
+enum GatewayScene {
+    static func run(
+        namespace: String? = nil,
+        _ script: @Sendable (NamespaceScene, Gateway) async throws -> Void
+    ) async throws {
+        try await NamespaceScene.run { scene in
+            let body = #"{"name": "etcd", "keyMetadata": true}"#
+            expect(try await scene.client.send(.post, "/v1/namespaces", body: body).json["keyMetadata"] == .bool(true))
+            var options = GatewayOptions(host: "127.0.0.1", port: 0)
+            options.namespace = namespace
+            let authentication = scene.server.service.pageServices.api.sessions.authentication
+            try await script(scene, Gateway(options, platform: scene.server.platform, authentication: authentication))
+        }
+    }
+
+    static func serve<Value>(
+        _ gateway: Gateway,
+        _ scene: NamespaceScene,
+        _ script: (_ port: Int, ServiceGroup) async throws -> Value
+    ) async throws -> Value {
+        let (ports, serving) = AsyncStream.makeStream(of: Int.self)
+        let logger = Logger(label: "test") { JSONLogHandler(label: $0, level: .critical) }
+        let listener = GatewayListener(gateway, sharing: scene.server.service.resources, logger: logger) {
+            serving.yield($0)
+        }
+        let group = ServiceGroup(services: [listener], logger: logger)
+        async let running: Void = group.run()
+        let value = try await script(try #require(await ports.first { _ in true }), group)
+        await group.triggerGracefulShutdown()
+        try await running
+        return value
+    }
+}
