@@ -214,6 +214,7 @@ sim: packages ## simulate clusters under faults: SIM_SEEDS=1..100
 	.build/release/galasim run --seeds $(SIM_SEEDS) --workload backup
 	.build/release/galasim run --seeds $(SIM_SEEDS) --workload repartitioning
 	.build/release/galasim run --seeds $(SIM_SEEDS) --workload namespaces
+	.build/release/galasim run --seeds $(SIM_SEEDS) --workload progress
 
 mutants: packages ## check that the simulations detect seeded defects
 	SWIFT_BUILD="$(SWIFT) build" Tests/Mutations/run.py $(OPTIONS)

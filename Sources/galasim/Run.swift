@@ -35,7 +35,8 @@ struct Run: AsyncParsableCommand {
             (card money together with meetings, support, reports and settings), \
             promises (paddles and part payments), dispatch (requests, offers, \
             orders and their money), people (a dishonest organizer, guests and moderation), \
-            indexes (backfills during a rolling upgrade), or namespaces (watches, leases and locks).
+            indexes (backfills during a rolling upgrade), namespaces (watches, leases and locks), \
+            or progress (their deadlines, with 30 ms between nodes and busy writers).
             """
     )
     var workload = WorkloadName.store
@@ -215,6 +216,7 @@ struct Run: AsyncParsableCommand {
 /// The workloads that can be simulated.
 enum WorkloadName: String, ExpressibleByArgument, CaseIterable {
     case store, repartitioning, donations, payments, tickets, mixed, dispatch, indexes, people, namespaces, promises
+    case progress
     /// Two clusters, one after the other.
     case backup
 
@@ -230,6 +232,7 @@ enum WorkloadName: String, ExpressibleByArgument, CaseIterable {
         case .indexes: { IndexWorkload(seed: $0) }
         case .people: { PeopleWorkload(seed: $0) }
         case .namespaces: { NamespaceWorkload(seed: $0) }
+        case .progress: { _ in ProgressWorkload() }
         case .dispatch: { DispatchWorkload(seed: $0) }
         }
     }

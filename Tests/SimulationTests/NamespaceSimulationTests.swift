@@ -17,5 +17,12 @@ import Testing
         runner.run(seeds: 1...TestTier.choose(short: 12, long: 200), covering: required)
     }
 
+    @Test func leasesLocksAndWatchesMeetTheirDeadlinesUnderBusyWriters() {
+        SeedRunner("progress", services: { _ in ProgressWorkload() }).run(
+            seeds: 1...TestTier.choose(short: 6, long: 100),
+            covering: ["busy leases ended", "large leases ended", "free locks", "events", "partitions: split"]
+        )
+    }
+
     @Test func isDeterministic() { runner.expectDeterminism(1, seconds: 4) }
 }

@@ -79,6 +79,7 @@ final class World {
         }
         let application = services as? any ApplicationWorkload
         if let application { options.draw(for: application, seed: seed) }
+        if services is any HealthyWorkload { options.makeHealthy() }
         adjust(&options)
         let hasRandomFaults = options.interruptions?.hasRandomFaults ?? !options.isStable
         var plan = hasRandomFaults ? FaultPlan(&chance, nodes: options.nodes) : FaultPlan()

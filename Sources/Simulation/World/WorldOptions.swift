@@ -144,6 +144,18 @@ struct WorldOptions {
         loop.transactions.collection.retention = .seconds(365 * 86_400)
     }
 
+    /// Changes the options for services into those that ``HealthyWorkload`` describes.
+    mutating func makeHealthy() {
+        (isStable, faultDuration, upgrade, repartitioning) = (true, .zero, nil, nil)
+        (nodes, clients) = (3, 0)
+        transactions?.partitions = 2
+        let defaults = StoreLoopOptions()
+        (loop.store, loop.transactions) = (defaults.store, defaults.transactions)
+        loop.placement = PlacementOptions()
+        loop.placement?.partitions = 2
+        loop.placement?.settlingTicks = 30
+    }
+
     private mutating func drawUpgrade(seed: UInt64) {
         upgrade = UpgradeMix(Chance(seed: seed ^ 0x7570_6772_6164_6573))
     }

@@ -56,7 +56,7 @@ struct NamespaceAudit {
             var version = Version(timestamp: timestamp, entry: entry, lifetime: write.lifetime)
             switch write.lifetime {
             case .permanent: break
-            case .lease(let id): leases[id]?.noteAlive(at: timestamp)
+            case .lease(let id): leases[id]?.noteOpen(at: timestamp)
             case .seconds(let seconds): version.notBefore = commit.sentAfter.advanced(by: .seconds(seconds))
             }
             versions[write.key, default: []].append(version)
@@ -173,6 +173,9 @@ struct NamespaceAudit {
             let promisedUntil = min(life.promisedUntil, life.revokedAt ?? life.promisedUntil)
             if let ended = life.seenEndedAt, ended < promisedUntil {
                 violations.append("the lease \(id) ended at least \(promisedUntil - ended) early")
+            }
+            if life.openAt >= life.closedBy {
+                violations.append("the lease \(id) was closed by \(life.closedBy), but was used at \(life.openAt)")
             }
             check(life, of: "the lease \(id)")
         }

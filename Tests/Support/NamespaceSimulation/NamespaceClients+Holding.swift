@@ -28,10 +28,18 @@ extension NamespaceClients {
             try await body()
         } catch let error as ServiceError where error.code == .leaseNotFound || error.code == .staleToken {
             // A holder loses a lock that it has not released only together with its lease.
-            let now = connection.elapsed
-            let timestamp = try await newTimestamp()
-            history.withLock { $0.leases[lease]?.noteEnded(by: timestamp, seenAt: now) }
+            try await noteEnd(of: lease, isRemoved: error.code == .staleToken)
             count(error.code == .staleToken ? "tokens of ended leases refused" : "ended leases refused")
+        }
+    }
+
+    /// - Parameter isRemoved: Whether its keys and locks must be gone too.
+    private func noteEnd(of lease: LeaseID, isRemoved: Bool) async throws {
+        let now = connection.elapsed
+        let timestamp = try await newTimestamp()
+        history.withLock { history in
+            history.leases[lease]?.noteClosed(by: timestamp, seenAt: now)
+            if isRemoved { history.leases[lease]?.noteEnded(by: timestamp, seenAt: now) }
         }
     }
 
@@ -47,16 +55,20 @@ extension NamespaceClients {
                 try await connection.renewLease(lease)
                 history.withLock { history in
                     history.leases[lease]?.promisedUntil = sentAt + .seconds(ttlSeconds)
-                    history.leases[lease]?.noteAlive(at: sentAfter)
+                    history.leases[lease]?.noteOpen(at: sentAfter)
                 }
             }
             count("renewals")
         }
         guard connection.percent(25) else { return }
         history.withLock { $0.leases[lease]?.revokedAt = connection.elapsed }
-        try await connection.persist { try await connection.revokeLease(lease) }
-        count("revocations")
-        throw ServiceError(.leaseNotFound)
+        do {
+            try await connection.persist { try await connection.revokeLease(lease) }
+            count("revocations")
+        } catch let error as ServiceError where error.code == .leaseNotFound {
+            count("ended leases refused")
+        }
+        try await noteEnd(of: lease, isRemoved: true)
     }
 
     private func work(with lease: LeaseID, _ key: [UInt8]) async throws {
@@ -123,6 +135,7 @@ extension NamespaceClients {
         }
         let grantedBy = try await newTimestamp()
         return history.withLock { history in
+            history.leases[lease]?.noteOpen(at: sentAfter)
             history.tenures.append(
                 .init(lock: name, token: token, lease: lease, grantedBy: grantedBy, heldAt: sentAfter)
             )

@@ -31,16 +31,29 @@ struct NamespaceHistory {
     struct Life {
         var aliveAt = Timestamp.zero
         var endedBy = Timestamp.max
+        /// A lease accepts renewals, keys and grants only until it is closed, which may be before its end.
+        var openAt = Timestamp.zero
+        var closedBy = Timestamp.max
         /// In true time: the end of the TTL since the last acknowledged grant or renewal was sent.
         var promisedUntil = Duration.zero
         var revokedAt: Duration?
-        /// In true time: the first response that showed the end.
+        /// In true time: the first response that showed it closed or ended.
         var seenEndedAt: Duration?
 
         mutating func noteAlive(at timestamp: Timestamp) { aliveAt = max(aliveAt, timestamp) }
 
+        mutating func noteOpen(at timestamp: Timestamp) {
+            openAt = max(openAt, timestamp)
+            noteAlive(at: timestamp)
+        }
+
+        mutating func noteClosed(by timestamp: Timestamp, seenAt time: Duration) {
+            (closedBy, seenEndedAt) = (min(closedBy, timestamp), min(seenEndedAt ?? time, time))
+        }
+
         mutating func noteEnded(by timestamp: Timestamp, seenAt time: Duration) {
-            (endedBy, seenEndedAt) = (min(endedBy, timestamp), min(seenEndedAt ?? time, time))
+            endedBy = min(endedBy, timestamp)
+            noteClosed(by: timestamp, seenAt: time)
         }
     }
 

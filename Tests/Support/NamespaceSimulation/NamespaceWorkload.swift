@@ -12,6 +12,14 @@ package final class NamespaceWorkload: ApplicationWorkload {
     package struct Node: Sendable {
         let service: NamespaceService
         let host: SimulatedNode
+
+        init(starting host: SimulatedNode, report: @escaping @Sendable (any Error) -> Void) {
+            var options = NamespaceService.Options()
+            options.report = report
+            let service = NamespaceService(Database(host), options: options) { try await host.sleep($0) }
+            host.begin { await service.run() }
+            (self.service, self.host) = (service, host)
+        }
     }
 
     private struct State {
@@ -26,20 +34,17 @@ package final class NamespaceWorkload: ApplicationWorkload {
 
     package let keepsHistory: Bool
     package let settlingTime = Duration.seconds(180)
+    private let hasLargeLease: Bool
     private let state = Mutex(State())
 
-    package init(seed: UInt64) { keepsHistory = seed.isMultiple(of: 3) }
+    package init(seed: UInt64) { (keepsHistory, hasLargeLease) = (seed.isMultiple(of: 3), seed.isMultiple(of: 4)) }
 
     package var cuts: [[UInt8]] {
         state.withLock { NamespaceClients.cuts(in: $0.namespace, recent: $0.clients?.latest.rawValue ?? 0) }
     }
 
     package func start(on node: SimulatedNode) -> Node {
-        var options = NamespaceService.Options()
-        options.report = { [weak self] error in self?.state.withLock { $0.backgroundErrors.append("\(error)") } }
-        let service = NamespaceService(Database(node), options: options) { try await node.sleep($0) }
-        node.begin { await service.run() }
-        return Node(service: service, host: node)
+        Node(starting: node) { [weak self] error in self?.state.withLock { $0.backgroundErrors.append("\(error)") } }
     }
 
     package func work(_ cluster: SimulatedCluster<Node>) async throws {
@@ -51,8 +56,10 @@ package final class NamespaceWorkload: ApplicationWorkload {
             state.withLock { ($0.namespace, $0.clients) = (namespace.rawValue, clients) }
             cluster.opened()
             async let verified: Void = verifyDuringFaults(connection)
+            async let large: Void = hasLargeLease ? LargeLeaseClient(cluster).run() : ()
             for violation in try await clients.run() { cluster.fail(violation) }
             try await verified
+            try await large
             for figure in clients.figures { cluster.count(figure.name, by: figure.count) }
             try await close(connection)
         } catch let error as ServiceError {

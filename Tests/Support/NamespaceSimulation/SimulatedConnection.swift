@@ -9,6 +9,7 @@ struct SimulatedConnection: NamespaceConnection {
 
     let cluster: SimulatedCluster<Node>
     let keepsHistory: Bool
+    var name = NamespaceWorkload.name
 
     var elapsed: Duration { cluster.elapsed }
     var isFaultPhase: Bool { cluster.isFaultPhase }
@@ -20,9 +21,9 @@ struct SimulatedConnection: NamespaceConnection {
     func create() async throws -> NamespaceID {
         try await call { node in
             do {
-                return try await node.service.create(NamespaceWorkload.name).id
+                return try await node.service.create(name).id
             } catch let error as ServiceError where error.code == .namespaceExists {
-                return try await node.service.namespace(NamespaceWorkload.name).id
+                return try await node.service.namespace(name).id
             }
         }
     }
@@ -111,7 +112,7 @@ struct SimulatedConnection: NamespaceConnection {
         wait: Duration = .zero,
         _ body: @escaping @Sendable (NamespaceView, SimulatedNode) async throws -> Response
     ) async throws -> Response {
-        try await call(wait: wait) { try await body($0.service.open(NamespaceWorkload.name), $0.host) }
+        try await call(wait: wait) { try await body($0.service.open(name), $0.host) }
     }
 
     func call<Response: Sendable>(
