@@ -17,6 +17,7 @@ package struct NamespaceID: Hashable, Comparable, Sendable, CustomStringConverti
 ///     04 │ namespace │ 01 │ key                            the value or counter
 ///                    │ 02 │ name │ 00 │ slot               a holder of a lock, or a waiter: its lease and value
 ///                    │ 03 │ lease                          TTL and prefix; the version is that of the last renewal
+///                    │ 03 │ lease │ 00                     the same once the lease is closed, with its last renewal
 ///                    │ 04 │ due │ key                      a key with a TTL
 ///                    │ 05 │ lease │ table │ rest           an attachment: a key or lock ends with the lease; a lock's slot
 ///                    │ 06 │ lease                          counter: the lease's attachments
@@ -55,6 +56,13 @@ struct NamespaceKeys: Sendable {
     func key(_ table: Table, _ lease: LeaseID) -> [UInt8] { key(table, lease.rawValue.bytes) }
 
     func range(_ table: Table, prefix: [UInt8] = []) -> KeyRange { KeyRange(prefix: key(table, prefix)) }
+
+    /// Adjacent to the open lease's key, so that closing commits in one partition.
+    func closedLease(_ id: LeaseID) -> [UInt8] { key(.leases, id) + [0] }
+
+    func key(of lease: Lease) -> [UInt8] { lease.isClosed ? closedLease(lease.id) : key(.leases, lease.id) }
+
+    func queue(ofLock name: [UInt8]) -> KeyRange { range(.locks, prefix: name + [0]) }
 
     func attachments(of lease: LeaseID) -> KeyRange { range(.attachments, prefix: lease.rawValue.bytes) }
 

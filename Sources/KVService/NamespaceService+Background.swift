@@ -33,10 +33,7 @@ extension NamespaceService {
                     view.runtime.hub.trim()
                     guard !running.contains(where: { $0 === view.runtime }) else { continue }
                     running.append(view.runtime)
-                    group.addTask {
-                        var worker = ExpiryWorker(self, view)
-                        try? await worker.run()
-                    }
+                    group.addTask { try? await ExpiryWorker(self, view).run() }
                 }
                 try await sleep(Self.refreshInterval * (views.isEmpty ? 2 : 1))
             }
@@ -55,6 +52,7 @@ extension NamespaceService {
     /// Measures and purges the namespaces whose first partition this node leads, one at a time.
     private func maintain() async throws {
         var scans: [NamespaceID: (next: MonotonicTime, load: NamespaceLoad)] = [:]
+        var seenDeleted: Set<NamespaceID> = []
         func isDue(_ id: NamespaceID) -> Bool {
             database.leads(NamespaceKeys(id).all.lower) && scans[id]?.next ?? .zero <= database.now
         }
@@ -69,13 +67,18 @@ extension NamespaceService {
                 let pause = (database.now - began) * (shared.throttle.spacing == nil ? 50 : 500)
                 scans[id] = (database.now + max(Self.minScanInterval, min(pause, options.retention / 6)), load)
             }
-            for deleted in lastCatalog.deleted where isDue(deleted.id) {
+            for deleted in lastCatalog.deleted {
+                if seenDeleted.insert(deleted.id).inserted {
+                    scans[deleted.id] = (database.now + Self.purgeDelay, NamespaceLoad())
+                }
+                guard isDue(deleted.id) else { continue }
                 do { try await purge(deleted) } catch { report(error) }
                 scans[deleted.id] = (database.now + .seconds(60), NamespaceLoad())
             }
             let catalog = lastCatalog
             let known = Set(catalog.namespaces.map(\.id) + catalog.deleted.map(\.id))
             scans = scans.filter { known.contains($0.key) }
+            seenDeleted.formIntersection(known)
         }
     }
 }

@@ -124,6 +124,7 @@ package final class NamespaceService: Sendable {
                 cache.byID[old.id]?.runtime.retire(isDeleted: next.byID[old.id] == nil)
             }
             cache = next
+            shared.trustCatalog(until: trustedUntil)
         }
     }
 

@@ -33,6 +33,7 @@ package struct NamespaceVerification {
     private mutating func check(_ namespace: Namespace, _ snapshot: Snapshot) async throws {
         let layout = NamespaceKeys(namespace.id)
         var (leases, leaseCount) = (Set<UInt64>(), Int64(0))
+        var found: [String] = []
         var attachments: [UInt64: Int64] = [:]
         // Each lock and mark is matched by a row with the same target and version.
         var (owed, deleters) = (Set<Int>(), Set<Int>())
@@ -44,7 +45,8 @@ package struct NamespaceVerification {
                 switch layout.table(of: item.key) {
                 case .locks: owed.insert(digest(item.key, item.entry))
                 case .marks: owed.insert(digest(layout.key(.data, item.key[NamespaceKeys.headerBytes...]), item.entry))
-                case .leases: leases.insert(number)
+                case .leases:
+                    if !leases.insert(number).inserted { found.append("the lease \(number) is both open and closed") }
                 case .expiries: deleters.insert(digest(layout.target(of: item), item.entry))
                 case .attachments:
                     deleters.insert(digest(layout.target(of: item), item.entry))
@@ -56,7 +58,6 @@ package struct NamespaceVerification {
             return true
         }
         leaseCount = try await snapshot.get(layout.key(.leaseCount))?.sum ?? 0
-        var found: [String] = []
         if leaseCount != leases.count { found.append("\(leases.count) leases are counted as \(leaseCount)") }
         for (lease, difference) in attachments.sorted(by: { $0.key < $1.key }) {
             if !leases.contains(lease) { found.append("the ended lease \(lease) has attachments") }

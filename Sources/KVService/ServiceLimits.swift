@@ -20,8 +20,10 @@ package enum ServiceLimits {
     package static let keySeconds: ClosedRange<Int64> = 1...(366 * 86_400)
     /// Per namespace.
     package static let leases = 50_000
-    /// Keys and locks per lease. One transaction deletes them, with four operations each.
-    package static let attachments = 240
+    /// Keys and locks per lease.
+    package static let attachments = 10_000
+    /// Those that one transaction deletes, with four operations each. Below feature level 6, a lease has no more.
+    package static let atomicAttachments = 240
 
     package static let lockNameBytes = 1...400
     package static let lockValueBytes = 1_024

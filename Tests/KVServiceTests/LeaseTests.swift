@@ -26,7 +26,8 @@ import Testing
         let (world, shop) = try await World.make()
         let (renewed, dead) = (try await shop.grantLease(ttlSeconds: 1), try await shop.grantLease(ttlSeconds: 1))
         _ = try await shop.renewLease(renewed.id)
-        expect(try await LeaseRemoval(world.service.database, shop.layout).expire([renewed, dead]) == (2, 1))
+        let removal = LeaseRemoval(world.service.database, shop.layout)
+        expect(try await removal.expire(removal.close([renewed, dead])).ended == 1)
         expect(try await shop.leases(after: nil, limit: 9).leases.map(\.id) == [renewed.id])
     }
 
@@ -48,22 +49,25 @@ import Testing
         expect(try await world.breaches == [])
     }
 
-    @Test func expiryUsesTheReserveOfAFullDisk() async throws {
+    @Test func renewalsAndExpiryUseTheReserveOfAFullDisk() async throws {
         let (world, shop) = try await World.make()
-        try await shop.put("a", "1", .lease(shop.grant(1)))
+        let lease = try await shop.grant(1)
+        try await shop.put("a", "1", .lease(lease))
         try await shop.put("b", "1", .seconds(1))
         var worker = try await world.worker()
         world.model.fillDisk { DraftParts($0).fitsReserve }
         await #expect(throws: TransactionError.diskFull) { try await shop.put("c") }
+        _ = try await shop.renewLease(lease)
         try await world.pass(seconds: 3, &worker)
         expect(try await shop.contents == "")
     }
 
-    @Test func aLeaseHasOnlyAsManyKeysAsOneTransactionDeletes() async throws {
+    @Test func belowLevel6ALeaseHasOnlyAsManyKeysAsOneTransactionDeletes() async throws {
         let (world, shop) = try await World.make()
+        world.model.level = .namespaces
         let lease = try await shop.grant(1)
         let prefix = String(repeating: "k", count: KeyValueLimits.keyBytes - 3)
-        try await shop.put(count: ServiceLimits.attachments, prefix: prefix, .lease(lease))
+        try await shop.put(count: ServiceLimits.atomicAttachments, prefix: prefix, .lease(lease))
         expect(try await code { try await shop.put("more", "1", .lease(lease)) } == .limitExceeded)
         try await shop.put(prefix + "0", "2", .lease(lease))
         try await shop.keys.delete(b(prefix + "1"))
@@ -79,7 +83,7 @@ import Testing
         expect(try await code { try await shop.grant() } == .limitExceeded)
     }
 
-    @Test func concurrentRenewalsGetTheirOwnResultsAndExpiriesShareACommit() async throws {
+    @Test func concurrentRenewalsGetTheirOwnResultsAndExpiriesShareTheirCommits() async throws {
         let (world, shop) = try await World.make()
         var leases: [LeaseID] = []
         for _ in 0..<50 { leases.append(try await shop.grant(1)) }
@@ -89,20 +93,18 @@ import Testing
             expect(try await renewal.value == (index == 7 ? .leaseNotFound : nil))
         }
         var worker = try await world.worker()
-        expect(try await world.model.commitSpans { try await world.pass(seconds: 1.5, &worker) }.count == 1)
+        expect(try await world.model.commitSpans { try await world.pass(seconds: 1.5, &worker) }.count == 2)
         #expect(shop.load.expiredLeases == 49)
     }
 
     // MARK: Clocks and outages
 
-    @Test func theTTLMustPassInClusterTimeAndOnTheNodesClock() {
+    @Test func theTTLPassesOnTheNodesClockAlone() {
         let lease = Lease(id: LeaseID(rawValue: 2), ttlSeconds: 10, prefix: [], renewedAt: Timestamp(3))
-        var timers = LeaseTimers()
+        var timers = LeaseTimers(epoch: Timestamp(1))
         timers.observe(lease, at: .zero)
-        for (node, cluster, isDue) in [(10, 3_600, false), (3_600, 9, false), (11, 10, true)] {
-            let time = lease.renewedAt.advanced(by: .seconds(cluster))
-            #expect(timers.due(at: .zero + .seconds(node), clusterTime: time, epoch: Timestamp(1)).isEmpty != isDue)
-        }
+        let due = [10, 11, 12].map { timers.takeDue(at: .zero + .seconds($0)) }
+        #expect(due == [[], [lease], []])
     }
 
     @Test func anOutageGrantsOneBoundedGrace() async throws {
@@ -178,73 +180,5 @@ import Testing
         _ = try await world.shop.grant(1)
         try await world.pass(seconds: 0.5, &worker)
         expect(try await world.shop.contents == "")
-    }
-}
-
-@Suite(.timeLimit(.minutes(5))) struct LockTests {
-    @Test func locksAreGrantedInOrderOfArrivalWithRisingTokens() async throws {
-        let (_, shop) = try await World.make()
-        // The later a request, the older its lease.
-        let (third, second, first) = (try await shop.grant(), try await shop.grant(), try await shop.grant())
-        var token = try await shop.take("job", first)
-        let waiters = [try await shop.queue(for: "job", second), try await shop.queue(for: "job", third)]
-        expect(try await shop.locks(after: nil, limit: 9).locks.map(\.holder.lease) == [first])
-        for waiter in waiters {
-            expect(try await shop.unlock(b("job"), token: token))
-            let next = try await waiter.value
-            #expect(next > token)
-            expect(try await !shop.unlock(b("job"), token: token), "a repeated release leaves the next holder")
-            token = next
-        }
-    }
-
-    @Test func theHoldersRepeatedRequestReturnsTheSameTokenAndOthersLeaveTheQueue() async throws {
-        let (_, shop) = try await World.make()
-        let (lease, other) = (try await shop.grant(), try await shop.grant())
-        let token = try await shop.take("job", lease)
-        expect(try await shop.take("job", lease) == token)
-        expect(try await code { try await shop.take("job", other) } == .lockHeld)
-        let waiter = try await shop.queue(for: "job", other)
-        waiter.cancel()
-        expect(try await code { try await waiter.value } == .lockHeld)
-        expect(try await shop.lockState(b("job"))?.waiters == 0)
-        try await shop.take("job/2", other)
-    }
-
-    @Test(arguments: [ServiceError.Code.leaseNotFound, .lockHeld])
-    func aWaiterWhoseLeaseEndedOrThatWasReleasedNeverWins(outcome: ServiceError.Code) async throws {
-        let (_, shop) = try await World.make()
-        let (holder, lease) = (try await shop.grant(), try await shop.grant())
-        try await shop.take("job", holder)
-        let waiter = try await shop.queue(for: "job", lease)
-        if outcome == .lockHeld {
-            try await shop.unlock(b("job"), lease: lease)
-        } else {
-            try await shop.revokeLease(lease)
-        }
-        try await shop.revokeLease(holder)
-        expect(try await code { try await waiter.value } == outcome)
-        expect(try await shop.lockState(b("job")) == nil)
-    }
-
-    @Test func onlyTheHoldersTokenCommits() async throws {
-        let (world, shop) = try await World.make()
-        let (first, second) = (try await shop.grant(), try await shop.grant())
-        let token = try await shop.take("job", first)
-        let waiter = try await shop.queue(for: "job", second)
-        let queued = try #require(
-            world.model.contents.filter { shop.layout.table(of: $0.key) == .locks }.map(\.entry.version).max()
-        )
-        expect(try await code { try await shop.write(fencedBy: queued) } == .staleToken)
-        try await shop.write(fencedBy: token)
-        // The lock is lost between the transaction's snapshot and its commit.
-        await #expect(throws: TransactionError.self) {
-            try await world.service.database.transact { transaction in
-                try await shop.require(token, holds: b("job"), transaction)
-                try await shop.revokeLease(first)
-            }
-        }
-        expect(try await code { try await shop.write(fencedBy: token) } == .staleToken)
-        try await shop.write(fencedBy: waiter.value)
     }
 }

@@ -42,7 +42,7 @@ final class World: Sendable {
 
     /// Returns a worker that has seen the present leases.
     func worker() async throws -> ExpiryWorker {
-        var worker = ExpiryWorker(service, try await shop)
+        let worker = ExpiryWorker(service, try await shop)
         try await worker.follow(wait: .zero)
         return worker
     }
@@ -51,7 +51,7 @@ final class World: Sendable {
         for _ in 0..<Int(seconds * 2) {
             try await worker.follow(wait: .zero)
             model.advance(by: .milliseconds(500))
-            repeat { try await worker.follow(wait: .zero) } while try await worker.expire()
+            repeat { try await worker.follow(wait: .zero) } while await worker.runJobs()
         }
     }
 
@@ -73,6 +73,19 @@ final class World: Sendable {
         let restored = ModelBackend(startMilliseconds: now.milliseconds + 1_000)
         for item in model.contents { restored.restore(item.key, item.entry) }
         return World(restored) { $0.cluster = "restored" }
+    }
+}
+
+extension ExpiryWorker {
+    /// Works through each lane in turn. Returns false if there was no job.
+    func runJobs() async -> Bool {
+        var hadJob = false
+        for lane in ExpirySchedule.Lane.allCases {
+            guard let job = startJob(in: lane) else { continue }
+            await work(in: lane, from: job)
+            hadJob = true
+        }
+        return hadJob
     }
 }
 
@@ -151,6 +164,11 @@ extension NamespaceView {
         let task = Task { try await take(name, lease, wait: .seconds(60)) }
         try await until { try await lockState(b(name))?.waiters != before }
         return task
+    }
+
+    /// Requests the lock `job`, and keeps the request queued. Returns nil if it is granted.
+    func stayQueued(_ lease: LeaseID, wait: Duration = .zero) async throws -> ServiceError.Code? {
+        try await code { try await lock(b("job"), lease: lease, value: [], wait: wait, staysQueued: true) }
     }
 
     func write(fencedBy token: Timestamp, of name: String = "job") async throws {

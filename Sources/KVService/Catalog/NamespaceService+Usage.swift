@@ -1,11 +1,9 @@
 internal import KVStore
 
-/// Measuring namespaces, and removing the rows of deleted ones.
+/// Measuring namespaces.
 extension NamespaceService {
     /// So many that the leader reads them off its loop.
     private static let scanEntries = 2_500
-    /// Longer than a node with an outdated catalog can still commit to a deleted namespace.
-    private static let purgeDelay = Duration.seconds(150)
 
     /// Adds the bytes that this node has written to the namespaces' counters.
     package func flushUsage() async throws {
@@ -89,27 +87,6 @@ extension NamespaceService {
             marks.append(.init(timestamp: new.measuredAt, written: new.measuredWritten))
         }
         return Array(marks[(marks.lastIndex { $0.timestamp <= horizon } ?? 0)...])
-    }
-
-    /// Deletes the rows of a deleted namespace, in ordinary transactions, so that backups see it. The first call that
-    /// begins after ``purgeDelay`` also removes the namespace's last traces.
-    func purge(_ deleted: Catalog.Deleted) async throws {
-        let snapshot = try await database.snapshot()
-        try await snapshot.scanPages(NamespaceKeys(deleted.id).all, limit: 900) { page in
-            try Task.checkCancellation()
-            _ = try await database.transact { transaction in
-                for item in page { transaction.delete(item.key) }
-            }
-            // The log is shared with gifts.
-            if !page.isEmpty { try await sleep(shared.throttle.spacing == nil ? .milliseconds(20) : .seconds(1)) }
-            return true
-        }
-        guard deleted.deletedAt.advanced(by: Self.purgeDelay) <= snapshot.timestamp else { return }
-        _ = try await database.transact { transaction in
-            for table in [Catalog.Table.usage, .written, .outcomes, .deleted] {
-                transaction.delete(Catalog.key(table, deleted.id))
-            }
-        }
     }
 
     /// An id that another node has collected may have been used again.

@@ -50,22 +50,20 @@ extension KeyStore {
 
     /// - Throws: `idReused` if the id has a record.
     private func commit(_ plan: TransactionPlan, _ reserve: (Int) throws -> Void) async throws -> TransactionResult {
-        var mayPrune = true
-        while true {
-            do {
-                let committed = try await database.transact(patience: plan.request.timeout) { transaction in
-                    let reads = try await plan.run(in: transaction)
-                    try reserve(reads.bytes)
-                    return reads
-                }
-                view?.runtime.countWritten(rows: plan.rows, bytes: plan.request.bytes)
-                if let identity = plan.request.identity { countOutcome(nil, of: identity) }
-                return TransactionResult(timestamp: committed.timestamp, reads: committed.value)
-            } catch let error as TransactionError {
-                guard mayPrune, let view, let lease = view.fullLease(in: error) else { throw plan.mapped(error) }
-                try await view.pruneAttachments(of: lease)
-                mayPrune = false
+        func transact() async throws -> Committed<TransactionResult.Reads> {
+            try await database.transact(patience: plan.request.timeout) { transaction in
+                let reads = try await plan.run(in: transaction)
+                try reserve(reads.bytes)
+                return reads
             }
+        }
+        do {
+            let committed = if let view { try await view.pruningFullLeases(transact) } else { try await transact() }
+            view?.runtime.countWritten(rows: plan.rows, bytes: plan.request.bytes)
+            if let identity = plan.request.identity { countOutcome(nil, of: identity) }
+            return TransactionResult(timestamp: committed.timestamp, reads: committed.value)
+        } catch let error as TransactionError {
+            throw plan.mapped(error)
         }
     }
 

@@ -111,6 +111,7 @@ package struct KeyStore: Sendable {
     /// Returns a snapshot of the present, or of a time that a caller has named.
     func snapshot(at timestamp: Timestamp?, field: String = "at") async throws -> Snapshot {
         let present = try await database.snapshot()
+        try await view?.confirmExists()
         guard let timestamp else { return present }
         guard timestamp <= present.timestamp else { throw ServiceError.invalid(field, "must not be in the future") }
         try view?.checkHistory(at: timestamp)

@@ -40,7 +40,7 @@ extension NamespaceView {
                 if case .counter = item.content { throw scope.noCounters(at: row) }
             }
         }
-        return try await keys.admitted(bytes: items.reduce(0) { $0 + $1.content.bytes }) {
+        return try await keys.admitted(bytes: items.reduce(0) { $0 + $1.content.bytes }, reading: .max) {
             let snapshot = try await database.snapshot()
             var current: [EntryPage.Entry] = []
             var wanted: [Wanted] = []
@@ -53,8 +53,7 @@ extension NamespaceView {
                 }
             }
             let skipped = try await temporaryKeys(of: current, in: snapshot)
-            try await overwrite(current, with: wanted.filter { !skipped.contains($0.key) })
-            return Self.transfers(wanted, skipped)
+            return try await overwrite(current, readAt: snapshot.timestamp, with: wanted, skipping: skipped)
         }
     }
 
@@ -82,8 +81,8 @@ extension NamespaceView {
             .filter { before[$0] != now[$0] }.map { ($0, before[$0]) }
         let skipped = try await temporaryKeys(of: old, in: database.snapshot(at: past.at))
             .union(temporaryKeys(of: current, in: database.snapshot(at: present.at)))
-        if !isPreview { try await overwrite(current, with: wanted.filter { !skipped.contains($0.key) }) }
-        return (Self.transfers(wanted, skipped), next)
+        if isPreview { return (Self.transfers(wanted, skipped), next) }
+        return (try await overwrite(current, readAt: present.at, with: wanted, skipping: skipped), next)
     }
 
     private static func transfers(_ wanted: [Wanted], _ skipped: Set<[UInt8]>) -> [KeyTransfer] {
@@ -98,7 +97,13 @@ extension NamespaceView {
         return Set(zip(items, marks).filter { $0.entry.version == $1?.version }.map(\.0.key))
     }
 
-    private func overwrite(_ current: [EntryPage.Entry], with wanted: [Wanted]) async throws {
+    private func overwrite(
+        _ current: [EntryPage.Entry],
+        readAt timestamp: Timestamp,
+        with differences: [Wanted],
+        skipping temporary: Set<[UInt8]>
+    ) async throws -> [KeyTransfer] {
+        let wanted = differences.filter { !temporary.contains($0.key) }
         if wanted.contains(where: { $0.content != nil }) { try checkSpace() }
         let existing = Dictionary(uniqueKeysWithValues: current.map { ($0.key, $0.entry) })
         // A key changes its type, or a counter by more than 63 bits, only through a deletion.
@@ -109,38 +114,50 @@ extension NamespaceView {
             default: true
             }
         }
-        if !cleared.isEmpty {
-            _ = try await database.transact { transaction in
-                for item in cleared { transaction.delete(try scope.stored(item.key)) }
-            }
-        }
-        var rest = wanted.compactMap { item in item.content.map { (key: item.key, content: $0) } }[...]
+        var skipped = try await temporary.union(write(cleared.map { ($0.key, nil) }, readAt: timestamp))
+        var rest = wanted.filter { $0.content != nil && !skipped.contains($0.key) }
         while !rest.isEmpty {
-            var bytes = 0
-            let batch = rest.prefix { item in
-                defer { bytes += item.key.count + item.content.bytes }
-                return bytes < TransactionLimits.bytes / 4
+            // A key is written, and may be read together with its mark.
+            let batch = rest.prefix(costing: TransactionLimits.bytes / 4) {
+                3 * $0.key.count + ($0.content?.bytes ?? 0)
             }
-            rest = rest.dropFirst(batch.count)
-            try await write(batch)
-            runtime.countWritten(rows: batch.count, bytes: batch.reduce(0) { $0 + $1.key.count + $1.content.bytes })
+            rest.removeFirst(batch.count)
+            skipped.formUnion(try await write(batch, readAt: timestamp))
+            for item in batch { runtime.countWritten(rows: 1, bytes: item.key.count + (item.content?.bytes ?? 0)) }
         }
+        return Self.transfers(differences, skipped)
     }
 
-    private func write(_ batch: ArraySlice<(key: [UInt8], content: StoredEntry.Content)>) async throws {
+    /// Leaves out, and returns, the keys that were given a lease or a TTL after they were read.
+    ///
+    /// It validates their marks rather than their versions, so that ordinary writes cannot hold up an import.
+    private func write(_ batch: [Wanted], readAt timestamp: Timestamp) async throws -> [[UInt8]] {
+        if batch.isEmpty { return [] }
         do {
-            _ = try await database.transact { transaction in
-                for item in batch {
-                    let key = try scope.stored(item.key)
-                    switch item.content {
-                    case .bytes(let value): try await scope.write(.put(value), at: key, in: transaction)
-                    case .counter(let sum): try transaction.add(sum &- (await transaction.counter(key)), to: key)
+            return try await database.transact { transaction in
+                let marks = try await transaction.get(batch.map { layout.key(.marks, $0.key) }, valueBytes: 0)
+                var skipped: [[UInt8]] = []
+                for (item, mark) in zip(batch, marks) {
+                    if let mark, mark.version > timestamp {
+                        skipped.append(item.key)
+                    } else {
+                        try await write(item, in: transaction)
                     }
                 }
-            }
+                return skipped
+            }.value
         } catch TransactionError.refused(_, let key) {
             // A concurrent write has changed the key's type.
             throw ServiceError(.conflict, key: scope.known(key))
+        }
+    }
+
+    private func write(_ item: Wanted, in transaction: Transaction) async throws {
+        let key = try scope.stored(item.key)
+        switch item.content {
+        case nil: transaction.delete(key)
+        case .bytes(let value): try await scope.write(.put(value), at: key, in: transaction)
+        case .counter(let sum): try transaction.add(sum &- (await transaction.counter(key)), to: key)
         }
     }
 }

@@ -1,118 +1,219 @@
 internal import KVStore
+internal import Synchronization  // impure: locks only
 
 /// Follows the leases and expiring keys of one namespace in one epoch. While this node leads their partition, it deletes
 /// those that are due.
-struct ExpiryWorker {
-    private let service: NamespaceService
-    private let name: String
-    private let runtime: NamespaceRuntime
-    private var timers = LeaseTimers()
-    /// No key's TTL ends before it. Nil if no key has one.
-    private var earliestExpiry: Timestamp?
-    /// Nil until the leases are loaded.
-    private var cursor: Timestamp?
-    private var hadOutage = false
-    private let startedAt: MonotonicTime
-    /// The end of the last poll. An outage may also hold up the work between two polls.
-    private var polledAt: MonotonicTime
+///
+/// One task polls the rows. Another, which exists only while work is expected, starts the jobs of the ``ExpirySchedule``.
+/// So a slow poll delays no expiry, and a slow expiry is not mistaken for an outage.
+final class ExpiryWorker: Sendable {
+    private struct State {
+        var schedule: ExpirySchedule
+        var hadOutage = false
+        /// The end of the last poll. An outage may also hold up the task between two polls.
+        var polledAt: MonotonicTime
+        var isDispatching = false
+    }
 
     private static let pollWait = Duration.milliseconds(500)
     private static let idleWait = Duration.seconds(10)
     /// A poll that is so much later than its wait counts as an outage.
     private static let outageDelay = Duration.seconds(1)
+    /// The leases that become due within this time share their commits.
+    private static let dispatchInterval = Duration.milliseconds(50)
+
+    private let service: NamespaceService
+    private let view: NamespaceView
+    private let startedAt: MonotonicTime
+    private let state: Mutex<State>
 
     private var database: Database { service.database }
-    private var layout: NamespaceKeys { runtime.layout }
+    private var runtime: NamespaceRuntime { view.runtime }
+    private var layout: NamespaceKeys { view.layout }
+    private var removal: LeaseRemoval { LeaseRemoval(database, layout) }
+
+    private var isLeader: Bool {
+        database.leads(layout.expiring.lower) && (try? runtime.checkCurrent(epoch: view.namespace.epoch)) != nil
+    }
 
     init(_ service: NamespaceService, _ view: NamespaceView) {
         self.service = service
-        name = view.namespace.name
-        runtime = view.runtime
+        self.view = view
         startedAt = service.database.now
-        polledAt = startedAt
+        state = Mutex(State(schedule: ExpirySchedule(view.namespace), polledAt: startedAt))
     }
 
     /// Runs until the namespace is deleted, the epoch ends or the task is cancelled.
-    mutating func run() async throws {
-        var hasBacklog = false
-        while !runtime.isRetired {
-            try Task.checkCancellation()
-            do {
-                let isIdle = timers.count == 0 && earliestExpiry == nil && !isWaiting
-                try await follow(wait: hasBacklog ? .zero : isIdle ? Self.idleWait : Self.pollWait)
-                hasBacklog = try await expire()
-            } catch {
-                service.report(error)
-                try await service.sleep(.milliseconds(200))
+    func run() async throws {
+        try await withThrowingDiscardingTaskGroup { group in
+            while !runtime.isRetired {
+                try Task.checkCancellation()
+                do {
+                    try await follow(wait: withSchedule { $0.isIdle } ? Self.idleWait : Self.pollWait)
+                } catch {
+                    service.report(error)
+                    try await service.sleep(ExpirySchedule.retryDelay)
+                }
+                if changeDispatching(to: true) { group.addTask { try await self.dispatch() } }
             }
         }
     }
 
-    private var isWaiting: Bool { service.cached(name)?.namespace.isWaiting ?? true }
-
-    /// Applies the next changes to the timers.
-    mutating func follow(wait: Duration) async throws {
-        do {
-            if let cursor { try await apply(changesAfter: cursor, wait: wait) } else { try await load() }
-        } catch {
-            if error as? TransactionError == .snapshotTooOld { cursor = nil }
-            hadOutage = true
-            throw error
-        }
-        if hadOutage || database.now - polledAt > wait + Self.outageDelay { timers.grantGrace(at: database.now) }
-        (hadOutage, polledAt) = (false, database.now)
+    private func withSchedule<Value: Sendable>(_ body: @Sendable (inout ExpirySchedule) -> Value) -> Value {
+        state.withLock { body(&$0.schedule) }
     }
 
-    private mutating func load() async throws {
+    // MARK: Following the rows
+
+    /// Applies the next changes to the schedule.
+    func follow(wait: Duration) async throws {
+        do {
+            if let cursor = withSchedule({ $0.cursor }) {
+                try apply(await database.changes(in: layout.expiring, after: cursor, limit: 10_000, wait: wait))
+            } else {
+                try await load()
+            }
+        } catch {
+            state.withLock { state in
+                if error as? TransactionError == .snapshotTooOld { state.schedule.cursor = nil }
+                state.hadOutage = true
+                state.schedule.trustedUntil = .zero
+            }
+            throw error
+        }
+        let (now, grown) = (database.now, runtime.leases.takeGrown())
+        state.withLock { state in
+            if state.hadOutage || now - state.polledAt > wait + Self.outageDelay {
+                state.schedule.timers.grantGrace(at: now)
+            }
+            (state.hadOutage, state.polledAt) = (false, now)
+            state.schedule.trustedUntil = now + Self.pollWait + Self.outageDelay
+            state.schedule.leasesToPrune.append(contentsOf: grown)
+        }
+        runtime.setLeaseCount(withSchedule { $0.timers.count })
+        if withSchedule({ $0.isWaiting }) { try await endWaitIfOver() }
+    }
+
+    private func load() async throws {
         let snapshot = try await database.snapshot()
         let leases = try await snapshot.entries(in: layout.range(.leases)).map { try Lease($0) }
         let expiries = try await snapshot.scan(layout.range(.expiries), limit: 1)
-        timers.replace(with: leases, at: database.now)
-        earliestExpiry = expiries.entries.isEmpty && expiries.next == nil ? nil : .zero
-        cursor = snapshot.timestamp
+        let now = database.now
+        withSchedule { schedule in
+            schedule.timers.replace(with: leases, at: now)
+            if !expiries.entries.isEmpty || expiries.next != nil { schedule.noteExpiry(at: .zero) }
+            schedule.cursor = snapshot.timestamp
+        }
     }
 
-    private mutating func apply(changesAfter cursor: Timestamp, wait: Duration) async throws {
-        let changes = try await database.changes(in: layout.expiring, after: cursor, limit: 10_000, wait: wait)
+    private func apply(_ changes: Changes) throws {
         let now = database.now
         for change in changes.entries {
             let number = NamespaceKeys.number(in: change.key)
             switch (layout.table(of: change.key), change.entry) {
-            case (.leases, let entry?): timers.observe(try Lease(LeaseID(rawValue: number), entry), at: now)
-            case (.leases, nil): timers.remove(LeaseID(rawValue: number))
-            case (.expiries, .some): earliestExpiry = min(earliestExpiry ?? .max, Timestamp(number))
+            case (.leases, let entry?):
+                let lease = try Lease(EntryPage.Entry(key: change.key, entry: entry))
+                withSchedule { $0.timers.observe(lease, at: now) }
+            case (.leases, nil):
+                runtime.leases.remove(LeaseID(rawValue: number))
+                withSchedule { $0.timers.remove(LeaseID(rawValue: number), deletedAt: change.timestamp) }
+            case (.expiries, .some): withSchedule { $0.noteExpiry(at: Timestamp(number)) }
             default: break
             }
         }
-        self.cursor = changes.next
-        runtime.setLeaseCount(timers.count)
+        withSchedule { $0.cursor = changes.next }
     }
 
-    /// Deletes expired leases and keys, if this node is the leader. Returns true if more is due.
-    mutating func expire() async throws -> Bool {
-        guard let clusterTime = cursor, database.leads(layout.expiring.lower) else { return false }
-        let view = try await service.open(name)
-        guard view.runtime === runtime else { return false }
-        let removal = LeaseRemoval(database, layout)
-        var hasBacklog = false
-        if let waitsUntil = view.namespace.waitsUntil {
-            // Leases keep their TTL when the maximum is lowered.
-            let seconds = max(view.namespace.maxLeaseSeconds, timers.longestSeconds)
-            let isOver = database.now - startedAt >= LeaseTimers.withMargin(seconds: seconds)
-            if isOver, waitsUntil <= clusterTime { _ = try await service.resume(view.namespace) }
-        } else if case let due = timers.due(at: database.now, clusterTime: clusterTime, epoch: view.namespace.epoch),
-            !due.isEmpty
-        {
-            let (handled, ended) = try await removal.expire(due)
-            runtime.count { $0.expiredLeases += ended }
-            hasBacklog = handled < due.count
+    /// Ends the wait after a restore or recovery, or notices that it has ended.
+    private func endWaitIfOver() async throws {
+        let current = try await service.open(view.namespace.name)
+        guard current.runtime === runtime else { return }
+        guard let waitsUntil = current.namespace.waitsUntil else { return withSchedule { $0.isWaiting = false } }
+        // Leases keep their TTL when the maximum is lowered.
+        let seconds = max(current.namespace.maxLeaseSeconds, withSchedule { $0.timers.longestSeconds })
+        guard isLeader, database.now - startedAt >= LeaseTimers.withMargin(seconds: seconds),
+            waitsUntil <= withSchedule({ $0.cursor ?? .zero })
+        else { return }
+        _ = try await service.resume(current.namespace)
+    }
+
+    // MARK: Jobs
+
+    /// Returns true if the caller must start, or stop, the dispatching task.
+    private func changeDispatching(to wanted: Bool) -> Bool {
+        let (now, isLeader) = (database.now, isLeader)
+        return state.withLock { state in
+            guard state.isDispatching != wanted, state.schedule.expectsWork(at: now, isLeader: isLeader) == wanted
+            else {
+                return false
+            }
+            state.isDispatching = wanted
+            return true
         }
-        if let earliest = earliestExpiry, earliest <= clusterTime {
-            let (next, deleted) = try await removal.expireKeys(from: earliest)
-            earliestExpiry = next
-            runtime.count { $0.expiredKeys += deleted }
-            hasBacklog = hasBacklog || next.map { $0 <= clusterTime } ?? false
+    }
+
+    private func dispatch() async throws {
+        try await withThrowingDiscardingTaskGroup { group in
+            repeat {
+                for lane in ExpirySchedule.Lane.allCases {
+                    while let job = startJob(in: lane) { group.addTask { await self.work(in: lane, from: job) } }
+                }
+                try await service.sleep(Self.dispatchInterval)
+            } while !Task.isCancelled && !changeDispatching(to: false)
         }
-        return hasBacklog
+    }
+
+    func startJob(in lane: ExpirySchedule.Lane) -> ExpirySchedule.Job? {
+        let (now, isLeader) = (database.now, isLeader)
+        return withSchedule { $0.startJob(in: lane, at: now, isLeader: isLeader) }
+    }
+
+    /// Runs a job and the lane's further ones, until one fails.
+    func work(in lane: ExpirySchedule.Lane, from first: ExpirySchedule.Job) async {
+        var next: ExpirySchedule.Job? = first
+        while let job = next {
+            var hasFailed = false
+            do { try await perform(job) } catch {
+                service.report(error)
+                hasFailed = true
+            }
+            withSchedule { $0.endJob(in: lane) }
+            next = hasFailed || Task.isCancelled ? nil : startJob(in: lane)
+        }
+    }
+
+    private func perform(_ job: ExpirySchedule.Job) async throws {
+        switch job {
+        case .expire(let due):
+            let closed = try await retrying(due) { try await removal.close(due) }
+            withSchedule { $0.finish(due, except: closed) }
+            if closed.isEmpty { return }
+            for lease in closed { runtime.leases.remove(lease.id) }
+            let outcome = try await retrying(closed) { try await removal.expire(closed) }
+            withSchedule { $0.finish(closed, with: outcome) }
+            runtime.count { $0.expiredLeases += outcome.ended }
+        case .drain(let lease):
+            let end = try await retrying([lease]) {
+                try await removal.closeAndDrain(lease, if: .hasVersion(lease.renewedAt))
+            }
+            withSchedule { $0.finish([lease]) }
+            if end != nil { runtime.count { $0.expiredLeases += 1 } }
+        case .expireKeys(let earliest):
+            var next: Timestamp? = earliest
+            defer { if let next { withSchedule { $0.noteExpiry(at: next) } } }
+            let result = try await removal.expireKeys(from: earliest)
+            next = result.earliest
+            runtime.count { $0.expiredKeys += result.deleted }
+        case .prune(let id): try await view.pruneAttachments(of: id)
+        }
+    }
+
+    /// Queues the leases again if the step fails.
+    private func retrying<Value>(_ batch: [Lease], _ step: () async throws -> Value) async throws -> Value {
+        do { return try await step() } catch {
+            let now = database.now
+            withSchedule { $0.retry(batch, at: now) }
+            throw error
+        }
     }
 }

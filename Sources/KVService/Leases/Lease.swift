@@ -20,7 +20,7 @@ package struct LeaseID: Hashable, Comparable, Sendable, LosslessStringConvertibl
 
 /// Keeps keys and locks alive for as long as it is renewed.
 ///
-/// It exists until a transaction deletes it, which never happens before its TTL has passed since the last renewal was
+/// It is open until it is revoked or expires, and never expires before its TTL has passed since the last renewal was
 /// *sent*. A holder may rely on it for that long, by its own monotonic clock.
 package struct Lease: Hashable, Sendable {
     package let id: LeaseID
@@ -29,11 +29,22 @@ package struct Lease: Hashable, Sendable {
     package let prefix: [UInt8]
     /// The commit of the grant or of the last renewal.
     package internal(set) var renewedAt: Timestamp
+    /// The commit after which it accepts no renewal, key or lock, and only awaits its removal.
+    var closedAt: Timestamp?
 
-    /// When the TTL ends in cluster time. It is for display: the lease ends later.
+    var isClosed: Bool { closedAt != nil }
+    /// The version of its row.
+    var version: Timestamp { closedAt ?? renewedAt }
+
+    /// When the TTL ends in cluster time. It is only for display, because expiry does not use cluster time.
     package var expiresAt: Timestamp { renewedAt.advanced(by: .seconds(ttlSeconds)) }
 
     var encoded: [UInt8] { Row([UInt64(ttlSeconds)], prefix).encoded }
+    var encodedAsClosed: [UInt8] { Row([UInt64(ttlSeconds), renewedAt.rawValue], prefix).encoded }
+
+    func closed(at timestamp: Timestamp) -> Lease {
+        Lease(id: id, ttlSeconds: ttlSeconds, prefix: prefix, renewedAt: renewedAt, closedAt: timestamp)
+    }
 }
 
 extension Lease {
@@ -44,5 +55,8 @@ extension Lease {
 
     init(_ item: EntryPage.Entry) throws(TransactionError) {
         try self.init(LeaseID(rawValue: NamespaceKeys.number(in: item.key)), item.entry)
+        guard item.key.count > NamespaceKeys.headerBytes + 8 else { return }
+        renewedAt = Timestamp(try Row(item.entry, count: 2).numbers[1])
+        closedAt = item.entry.version
     }
 }

@@ -1,174 +1,202 @@
 internal import KVStore
 
-/// A row that deletes another one later: an attachment to a lease, or the expiry of a key.
-struct Attachment {
-    let key: [UInt8]
-    let version: Timestamp
-    let target: [UInt8]
-    /// Whether the target is still the version that was attached.
-    let isLive: Bool
-    /// The target's mark, if it is still the one that was written with the attachment.
-    let mark: [UInt8]?
-
-    /// Checks and deletions.
-    static let operations = 4
-
-    static func read(
-        _ rows: [EntryPage.Entry],
-        _ layout: NamespaceKeys,
-        _ snapshot: Snapshot
-    ) async throws -> [Attachment] {
-        if rows.isEmpty { return [] }
-        let targets = rows.map { layout.target(of: $0) }
-        let versions = try await snapshot.versions(of: targets)
-        let markKeys = targets.map { layout.mark(of: $0) }
-        let marks = try await snapshot.get(zip(markKeys, rows).map { $0 ?? $1.key })
-        return rows.indices.map { index in
-            let version = rows[index].entry.version
-            return Attachment(
-                key: rows[index].key,
-                version: version,
-                target: targets[index],
-                isLive: versions[index] == version,
-                mark: marks[index]?.version == version ? markKeys[index] : nil
-            )
-        }
-    }
-
-    /// Deletes the row and the remains of the version that it refers to, unless that has changed since it was read.
-    func remove(in transaction: Transaction) {
-        if let checked = isLive ? target : mark { transaction.check(checked, .hasVersion(version)) }
-        if isLive { transaction.delete(target) }
-        if let mark { transaction.delete(mark) }
-        transaction.delete(key)
-    }
-}
-
-/// The transactions that end leases and expire keys. They may use the disk reserve.
+/// The transactions that end leases. They may use the disk reserve, and any number of nodes may run them at once.
+///
+///     open ──close──▶ closed ──remove──▶ ended
+///                       └── batches of keys, while more remain than one transaction deletes
+///
+/// A removal must know all attachments, so it fails if one is added after its read, and busy writers can make it fail
+/// forever. Closing reads nothing, so it only has to wait for its turn. It moves the lease to another key, which fails
+/// the check of every later renewal and attachment, even on a node that does not know the feature level yet.
 struct LeaseRemoval {
-    private let database: Database
-    private let layout: NamespaceKeys
+    /// The result of an attempt. The leases that it does not mention were renewed, closed or ended by others.
+    struct Outcome {
+        var ended = 0
+        /// The commit, or else the snapshot.
+        var timestamp: Timestamp
+        /// Those that did not fit into the same transaction.
+        var remaining: [Lease] = []
+        /// Those that do not fit into any transaction.
+        var large: [Lease] = []
+    }
 
-    /// Short, so that an expiry which an outage has held up does not take effect before the grace period.
-    private static let timeout = Duration.seconds(1)
-    private static let leaseOperations = 4
+    private struct Candidate {
+        let lease: Lease
+        let counter: StoredEntry?
+        var attachments: [Attachment] = []
+
+        var count: Int { Int(counter?.sum ?? 0) }
+        var isLarge: Bool { count > ServiceLimits.atomicAttachments }
+        var operations: Int { 4 + Attachment.operations * count }
+        var valueBytes: Int { attachments.reduce(0) { $0 + $1.valueBytes } }
+    }
+
+    /// The most leases that one call takes.
+    static let batchSize = 240
+    /// Short, so that an expiry which an outage has held up does not take effect during the grace period.
+    static let timeout = Duration.seconds(2)
+
+    let database: Database
+    let layout: NamespaceKeys
 
     init(_ database: Database, _ layout: NamespaceKeys) {
         self.database = database
         self.layout = layout
     }
 
-    /// Ends as many of the leases as one transaction can, unless they were renewed since their versions.
-    ///
-    /// - Returns: Those that were dealt with, at least the first; and how many of them were ended.
-    func expire(_ due: [Lease]) async throws -> (handled: Int, ended: Int) {
-        let snapshot = try await database.snapshot()
-        let candidates = due.prefix((TransactionLimits.operations - 1) / Self.leaseOperations)
-        let counts = try await snapshot.get(candidates.map { layout.key(.attachmentCounts, $0.id) })
-        var operations = 1
-        let batch = zip(candidates, counts).prefix { _, count in
-            operations += Self.leaseOperations + Attachment.operations * Int(count?.sum ?? 0)
-            return operations <= TransactionLimits.operations
+    private var canClose: Bool { database.level >= .closedLeases }
+
+    // MARK: Expiry and revocation
+
+    /// Closes the leases that were not renewed since their versions, and returns all that are ready for removal.
+    func close(_ due: [Lease]) async throws -> [Lease] {
+        guard canClose else { return due }
+        var open = due.filter { !$0.isClosed }
+        while true {
+            do {
+                return try await close(open) { .hasVersion($0.renewedAt) } + due.filter(\.isClosed)
+            } catch TransactionError.refused {
+                let versions = try await database.snapshot().versions(of: open.map { layout.key(of: $0) })
+                open = zip(open, versions).filter { $0.version == $1 }.map(\.0)
+            }
         }
-        let ranges = batch.map { layout.attachments(of: $0.0.id) }
+    }
+
+    /// Like ``remove(_:in:)``, but a single lease that could not be closed falls back to locking.
+    func expire(_ due: [Lease]) async throws -> Outcome {
+        let snapshot = try await database.snapshot()
+        do {
+            return try await remove(due, in: snapshot)
+        } catch TransactionError.refused where due.count == 1 && !due[0].isClosed {
+            let timestamp = try await removeLocking(due[0], if: .hasVersion(due[0].renewedAt))
+            return Outcome(ended: timestamp == nil ? 0 : 1, timestamp: timestamp ?? snapshot.timestamp)
+        }
+    }
+
+    /// Ends a lease of the snapshot, even if it is renewed meanwhile. Returns nil if another caller closes it first.
+    func revoke(_ lease: Lease, in snapshot: Snapshot) async throws -> Timestamp? {
+        do {
+            // Most holders have stopped writing, so one commit is enough.
+            let outcome = try await remove([lease], in: snapshot)
+            if outcome.ended > 0 { return outcome.timestamp }
+        } catch TransactionError.refused, TransactionError.conflict {
+            if !canClose, !lease.isClosed { return try await removeLocking(lease, if: .exists) }
+        }
+        return try await closeAndDrain(lease, if: .exists)
+    }
+
+    /// Ends a lease of any size. Returns nil if it is open and the condition on its row fails.
+    ///
+    /// It needs feature level 6, which a large lease proves.
+    func closeAndDrain(_ lease: Lease, if condition: TransactionDraft.Condition) async throws -> Timestamp? {
+        let closed: Lease
+        do {
+            closed = lease.isClosed ? lease : try await close([lease]) { _ in condition }[0]
+        } catch TransactionError.refused {
+            return nil
+        }
+        do {
+            return try await drain(closed)
+        } catch is TransactionError where !lease.isClosed {
+            // Every other error would tell the caller that nothing has changed.
+            throw TransactionError.unknown
+        }
+    }
+
+    // MARK: Steps
+
+    private func close(_ leases: [Lease], if condition: (Lease) -> TransactionDraft.Condition) async throws -> [Lease] {
+        let committed = try await database.transact(patience: Self.timeout) { transaction in
+            for lease in leases {
+                transaction.check(layout.key(of: lease), condition(lease))
+                transaction.delete(layout.key(of: lease))
+                transaction.put(lease.encodedAsClosed, at: layout.closedLease(lease.id))
+            }
+            transaction.allowDiskReserve()
+        }
+        return leases.map { $0.closed(at: committed.timestamp) }
+    }
+
+    /// Deletes as many of the leases as one transaction can, each with all its keys and locks.
+    ///
+    /// - Throws: `refused` if one of their rows has changed since the snapshot.
+    func remove(_ leases: [Lease], in snapshot: Snapshot) async throws -> Outcome {
+        let candidates = try await unchanged(leases, in: snapshot)
+        let small = candidates.filter { !$0.isLarge }
+        var outcome = Outcome(timestamp: snapshot.timestamp, large: candidates.filter(\.isLarge).map(\.lease))
+        if small.isEmpty { return outcome }
+        let fitting = small.prefix(costing: TransactionLimits.operations - 1, \.operations)
+        let batch = try await withAttachments(fitting, in: snapshot).prefix(
+            costing: Attachment.batchBytes,
+            \.valueBytes
+        )
+        outcome.timestamp = try await database.transact(patience: Self.timeout) { transaction in
+            for candidate in batch {
+                let (lease, counter) = (candidate.lease, layout.key(.attachmentCounts, candidate.lease.id))
+                transaction.check(layout.key(of: lease), .hasVersion(lease.version))
+                transaction.check(counter, candidate.counter.map { .hasVersion($0.version) } ?? .isAbsent)
+                try delete(lease, with: candidate.attachments, in: transaction)
+            }
+        }.timestamp
+        outcome.ended = batch.count
+        outcome.remaining = small.dropFirst(batch.count).map(\.lease)
+        return outcome
+    }
+
+    private func unchanged(_ leases: [Lease], in snapshot: Snapshot) async throws -> [Candidate] {
+        let found = try await snapshot.get(
+            leases.flatMap { [layout.key(of: $0), layout.key(.attachmentCounts, $0.id)] }
+        )
+        return leases.indices.filter { found[2 * $0]?.version == leases[$0].version }
+            .map { Candidate(lease: leases[$0], counter: found[2 * $0 + 1]) }
+    }
+
+    private func withAttachments(_ candidates: [Candidate], in snapshot: Snapshot) async throws -> [Candidate] {
+        let ranges = candidates.filter { $0.count > 0 }.map { layout.attachments(of: $0.lease.id) }
+        if ranges.isEmpty { return candidates }
         var rows: [EntryPage.Entry] = []
         for (range, page) in zip(ranges, try await snapshot.scan(ranges, limit: 1_000)) {
             rows += page.next == nil ? page.entries : try await snapshot.entries(in: range)
         }
         let attachments = try await Attachment.read(rows, layout, snapshot)
-        do {
-            _ = try await database.transact(patience: Self.timeout) { transaction in
-                for (lease, count) in batch {
-                    transaction.check(layout.key(.leases, lease.id), .hasVersion(lease.renewedAt))
-                    transaction.check(
-                        layout.key(.attachmentCounts, lease.id),
-                        count.map { .hasVersion($0.version) } ?? .isAbsent
-                    )
-                    try delete(lease.id, in: transaction)
-                }
-                for attachment in attachments { attachment.remove(in: transaction) }
-            }
-            return (batch.count, batch.count)
-        } catch TransactionError.refused {
-            var ended = 0
-            for (lease, _) in batch where try await remove(lease.id, ifVersion: lease.renewedAt) != nil { ended += 1 }
-            return (batch.count, ended)
+        let byLease = Dictionary(grouping: attachments) { NamespaceKeys.number(in: $0.key) }
+        return candidates.map {
+            Candidate(lease: $0.lease, counter: $0.counter, attachments: byLease[$0.lease.id.rawValue] ?? [])
         }
     }
 
-    /// Ends one lease, even while keys are being attached to it. Returns nil if it has ended or was renewed.
-    func remove(_ id: LeaseID, ifVersion version: Timestamp?) async throws -> Timestamp? {
-        let key = layout.key(.leases, id)
-        while true {
+    /// Ends a lease below feature level 6. Returns nil if the condition on its row fails.
+    private func removeLocking(_ lease: Lease, if condition: TransactionDraft.Condition) async throws -> Timestamp? {
+        while !canClose {
             do {
-                return try await database.transact(patience: version == nil ? .seconds(5) : Self.timeout) {
-                    transaction in
-                    for attachment in try await lockAttachments(of: id, in: transaction) {
-                        attachment.remove(in: transaction)
-                    }
-                    transaction.check(key, version.map { .hasVersion($0) } ?? .exists)
-                    try delete(id, in: transaction)
+                return try await database.transact { transaction in
+                    // This read conflicts with new attachments, and after a few conflicts blocks them.
+                    _ = try await transaction.get(layout.key(.attachmentCounts, lease.id))
+                    let snapshot = try await database.snapshot()
+                    let rows = try await snapshot.entries(in: layout.attachments(of: lease.id))
+                    // The level has just been raised.
+                    guard rows.count <= ServiceLimits.atomicAttachments else { throw TransactionError.overloaded }
+                    transaction.check(layout.key(of: lease), condition)
+                    try delete(lease, with: await Attachment.read(rows, layout, snapshot), in: transaction)
                 }.timestamp
-            } catch TransactionError.refused(_, let refused) {
-                if refused == key { return nil }
+            } catch TransactionError.refused(_, let key) {
+                if key == layout.key(of: lease) { return nil }
                 // An attached key was written meanwhile, which detaches it.
             }
         }
+        return try await closeAndDrain(lease, if: condition)
     }
 
-    /// Removes the attachments of a lease that no longer apply.
-    func prune(_ id: LeaseID) async throws {
-        do {
-            _ = try await database.transact { transaction in
-                for attachment in try await lockAttachments(of: id, in: transaction) where !attachment.isLive {
-                    attachment.remove(in: transaction)
-                    try transaction.add(-1, to: layout.key(.attachmentCounts, id))
-                }
-            }
-        } catch TransactionError.refused {
-            try await prune(id)
-        } catch TransactionError.unknown {
-            // The caller's own request has had no effect.
-            throw TransactionError.overloaded
-        }
-    }
-
-    /// Deletes a page of the keys whose TTL has ended.
-    ///
-    /// - Parameter earliest: No key is due before it.
-    /// - Returns: The new value for `earliest`, or nil if no key has a TTL; and the number of deleted keys.
-    func expireKeys(from earliest: Timestamp) async throws -> (earliest: Timestamp?, deleted: Int) {
-        let snapshot = try await database.snapshot()
-        let range = layout.range(.expiries).clamped(from: layout.key(.expiries, earliest.rawValue.bytes), upTo: nil)
-        let page = try await snapshot.scan(range, limit: ServiceLimits.attachments)
-        func due(_ key: [UInt8]) -> Timestamp {
-            Timestamp(NamespaceKeys.number(in: key + [UInt8](repeating: 0, count: 8)))
-        }
-        let rows = Array(page.entries.prefix { due($0.key) <= snapshot.timestamp })
-        let attachments = try await Attachment.read(rows, layout, snapshot)
-        do {
-            _ = try await database.transact(patience: Self.timeout) { transaction in
-                for attachment in attachments { attachment.remove(in: transaction) }
-            }
-        } catch TransactionError.refused {
-            return (earliest, 0)
-        }
-        return (
-            (page.entries.dropFirst(rows.count).first?.key ?? page.next).map(due), attachments.count(where: \.isLive)
-        )
-    }
-
-    /// Reading the counter makes the transaction conflict with new attachments, and after a few conflicts block them.
-    private func lockAttachments(of id: LeaseID, in transaction: Transaction) async throws -> [Attachment] {
-        _ = try await transaction.get(layout.key(.attachmentCounts, id))
-        let snapshot = try await database.snapshot()
-        return try await Attachment.read(snapshot.entries(in: layout.attachments(of: id)), layout, snapshot)
-    }
-
-    private func delete(_ id: LeaseID, in transaction: Transaction) throws {
-        transaction.delete(layout.key(.leases, id))
-        transaction.delete(layout.key(.attachmentCounts, id))
+    private func delete(_ lease: Lease, with attachments: [Attachment], in transaction: Transaction) throws {
+        for attachment in attachments { attachment.remove(in: transaction) }
+        transaction.delete(layout.key(of: lease))
+        transaction.delete(layout.key(.attachmentCounts, lease.id))
         try transaction.add(-1, to: layout.key(.leaseCount))
         transaction.allowDiskReserve()
     }
+}
+
+extension FeatureLevel {
+    /// Leases are closed before they are removed, and may have more keys than one transaction deletes.
+    static let closedLeases: FeatureLevel = 6
 }

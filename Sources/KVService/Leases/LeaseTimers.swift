@@ -2,21 +2,30 @@ internal import KVStore
 
 /// Decides when the leases of a namespace are due, on one node.
 ///
-/// Cluster time can run fast and can jump, so the TTL must also pass on this node's monotonic clock, from when it first
-/// saw the renewal. That is after the holder sent it. Every node keeps timers, whether or not it leads the namespace, so
-/// an election restarts none of them.
+/// Cluster time can jump, and stands still in an outage, so the TTL passes on this node's monotonic clock, from when it
+/// first saw the renewal. That is after the holder sent it. Every node keeps timers, whether or not it leads the
+/// namespace, so an election restarts none of them.
 struct LeaseTimers {
     private struct Timer {
         let lease: Lease
         var due: MonotonicTime
-        var hadGrace = false
+        var mayGetGrace = false
     }
 
     /// The longest time that holders get to renew after an outage.
     static let maxGrace = Duration.seconds(5)
+    /// A closed lease is left for so long to the node that has closed it.
+    private static let takeoverDelay = Duration.seconds(1)
 
+    private let epoch: Timestamp
     /// Iterated only in sorted order, or where the order has no effect.
     private var timers: [LeaseID: Timer] = [:]
+    /// The leases that this node is ending. Never iterated.
+    private var taken: Set<LeaseID> = []
+    /// No other lease is due before it.
+    private(set) var earliest: MonotonicTime?
+
+    init(epoch: Timestamp) { self.epoch = epoch }
 
     var count: Int { timers.count }
     var longestSeconds: Int64 { timers.values.reduce(0) { max($0, $1.lease.ttlSeconds) } }
@@ -24,12 +33,26 @@ struct LeaseTimers {
     /// Adds the margin by which this node's clock may be faster than the holder's.
     static func withMargin(seconds: Int64) -> Duration { .seconds(seconds) * 17 / 16 }
 
+    // MARK: Following the rows
+
     mutating func observe(_ lease: Lease, at now: MonotonicTime) {
-        guard timers[lease.id]?.lease.renewedAt != lease.renewedAt else { return }
-        timers[lease.id] = Timer(lease: lease, due: now + Self.withMargin(seconds: lease.ttlSeconds))
+        guard timers[lease.id]?.lease.version != lease.version else { return }
+        let timer =
+            if !lease.id.isValid(in: epoch) {
+                Timer(lease: lease, due: now)
+            } else if lease.isClosed {
+                Timer(lease: lease, due: now + Self.takeoverDelay)
+            } else {
+                Timer(lease: lease, due: now + Self.withMargin(seconds: lease.ttlSeconds), mayGetGrace: true)
+            }
+        timers[lease.id] = timer
+        schedule(timer)
     }
 
-    mutating func remove(_ id: LeaseID) { timers[id] = nil }
+    /// Applies the deletion of a row. The commit that closes a lease deletes one row and writes another.
+    mutating func remove(_ id: LeaseID, deletedAt timestamp: Timestamp) {
+        if let timer = timers[id], timer.lease.version < timestamp { timers[id] = nil }
+    }
 
     /// Replaces all leases, and keeps the timers of those that were not renewed.
     mutating func replace(with leases: [Lease], at now: MonotonicTime) {
@@ -42,13 +65,39 @@ struct LeaseTimers {
     mutating func grantGrace(at now: MonotonicTime) {
         timers = timers.mapValues { timer in
             let end = now + min(.seconds(timer.lease.ttlSeconds), Self.maxGrace)
-            return timer.hadGrace || timer.due >= end ? timer : Timer(lease: timer.lease, due: end, hadGrace: true)
+            return timer.mayGetGrace && timer.due < end ? Timer(lease: timer.lease, due: end) : timer
         }
     }
 
-    /// Returns the leases to end, oldest first. Those of earlier epochs cannot be renewed, so they are all due.
-    func due(at now: MonotonicTime, clusterTime: Timestamp, epoch: Timestamp) -> [Lease] {
-        timers.values.filter { !$0.lease.id.isValid(in: epoch) || ($0.due <= now && $0.lease.expiresAt <= clusterTime) }
-            .map(\.lease).sorted { $0.id < $1.id }
+    // MARK: Ending leases
+
+    /// Returns the leases that have become due, oldest first. Each is returned again only after it is put back.
+    mutating func takeDue(at now: MonotonicTime) -> [Lease] {
+        guard let first = earliest, first <= now else { return [] }
+        var due: [Lease] = []
+        earliest = nil
+        for timer in timers.values where !taken.contains(timer.lease.id) {
+            if timer.due <= now { due.append(timer.lease) } else { schedule(timer) }
+        }
+        taken.formUnion(due.map(\.id))
+        return due.sorted { $0.id < $1.id }
     }
+
+    /// Whether a taken lease has had neither a renewal nor a grace period since.
+    func isStillDue(_ lease: Lease, at now: MonotonicTime) -> Bool {
+        timers[lease.id].map { $0.lease.version == lease.version && $0.due <= now } ?? false
+    }
+
+    mutating func putBack(_ id: LeaseID) {
+        taken.remove(id)
+        if let timer = timers[id] { schedule(timer) }
+    }
+
+    /// Forgets a taken lease whose row no longer has this version. A later version keeps its timer, or will get one.
+    mutating func finish(_ lease: Lease) {
+        if let timer = timers[lease.id], timer.lease.version <= lease.version { timers[lease.id] = nil }
+        putBack(lease.id)
+    }
+
+    private mutating func schedule(_ timer: Timer) { earliest = min(earliest ?? timer.due, timer.due) }
 }

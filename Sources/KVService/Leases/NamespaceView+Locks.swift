@@ -8,15 +8,19 @@ package struct LockRequest: Hashable, Sendable {
     /// The commit of the request. Once it holds the lock, this is the fencing token.
     package let token: Timestamp
 
-    fileprivate let row: [UInt8]
+    let row: [UInt8]
 
-    fileprivate init(_ item: EntryPage.Entry) {
+    init(_ item: EntryPage.Entry) {
         let content = VersionedValue(item.entry).bytes
         name = Array(item.key.dropFirst(NamespaceKeys.headerBytes).dropLast(9))
         lease = LeaseID(rawValue: UInt64(bytes: content.prefix(8)))
         value = Array(content.dropFirst(8))
         token = item.entry.version
         row = item.key
+    }
+
+    static func inOrderOfArrival(_ rows: [EntryPage.Entry]) -> [LockRequest] {
+        rows.map(LockRequest.init).sorted { $0.token < $1.token }
     }
 }
 
@@ -52,36 +56,39 @@ extension NamespaceView {
             throw ServiceError.invalid("value", "must be at most \(ServiceLimits.lockValueBytes) bytes")
         }
         try checkNotWaiting()
-        let permit = try await runtime.admitWaiter()
-        defer { withExtendedLifetime(permit) {} }
         let deadline = database.now + wait
-        // A request that is released after this must not join again: its caller would not know that it holds the lock.
-        var (queue, cursor) = try await join(name, id, value, mayWait: wait > .zero || staysQueued)
+        let contender = LockContender(view: self, name: name, id: id, value: value)
+        var permit: Permit?
+        defer { withExtendedLifetime(permit) {} }
+        var position = try await keys.admitted {
+            try await contender.join {
+                guard wait > .zero || staysQueued else { throw ServiceError.lockHeld }
+                // Before the request is written, so that a refusal changes nothing.
+                if wait > .zero, permit == nil { permit = try await runtime.admitWaiter() }
+            }
+        }
         do {
-            while true {
-                guard let index = queue.firstIndex(where: { $0.lease == id }) else {
-                    _ = try await lease(id, in: database.snapshot())
-                    throw Self.lockHeld
-                }
-                // The row is deleted together with its lease, so the queue shows that the lease is alive.
-                guard index > 0 else {
-                    try runtime.checkCurrent(epoch: namespace.epoch, or: .leaseNotFound)
-                    runtime.noteGrant(queue[0])
-                    return queue[0]
-                }
+            while let predecessor = position.predecessor {
+                try runtime.checkCurrent(epoch: namespace.epoch, or: .leaseNotFound)
                 let mustLeave = await isRevoked()
-                if mustLeave || database.now >= deadline || Task.isCancelled {
-                    if staysQueued, !mustLeave { throw Self.lockHeld }
-                    if try await withdraw(queue[index], behind: queue[index - 1]) { throw Self.lockHeld }
+                if !mustLeave, database.now < deadline, !Task.isCancelled {
+                    if permit == nil { permit = try await runtime.admitWaiter() }
+                    position = try await contender.wait(at: position, behind: predecessor, until: deadline)
+                } else if staysQueued, !mustLeave {
+                    runtime.locks.keep(position)
+                    throw ServiceError.lockHeld
                 } else {
-                    try await waitForDeletion(of: queue[index - 1], after: cursor, until: deadline)
+                    if try await withdraw(position.request, behind: predecessor) { throw ServiceError.lockHeld }
+                    position = try await contender.position(at: nil)
                 }
-                let snapshot = try await database.snapshot()
-                (queue, cursor) = (try await self.queue(of: name, in: snapshot), snapshot.timestamp)
             }
         } catch is TransactionError {
             throw TransactionError.unknown
         }
+        try runtime.checkCurrent(epoch: namespace.epoch, or: .leaseNotFound)
+        runtime.locks.noteHolder(position.request)
+        runtime.count { $0.lockGrants += 1 }
+        return position.request
     }
 
     /// Returns the holder of a lock, or nil if it is free.
@@ -121,7 +128,7 @@ extension NamespaceView {
     @discardableResult
     package func unlock(_ name: [UInt8], token: Timestamp) async throws -> Bool {
         try scope.check(lockName: name)
-        if let granted = runtime.takeGrant(of: name, token: token) {
+        if let granted = runtime.locks.holder(of: name, token: token) {
             return try await keys.admitted { try await delete(granted) { _ in } }
         }
         return try await unlock(name) { queue in queue.first.flatMap { $0.token == token ? $0 : nil } }
@@ -135,91 +142,20 @@ extension NamespaceView {
 
     /// Makes a transaction commit only if the token holds the lock at its commit.
     func require(_ token: Timestamp, holds name: [UInt8], _ transaction: Transaction) async throws {
-        let snapshot = try await database.snapshot(at: transaction.startTimestamp())
-        guard token > namespace.epoch, let holder = try await queue(of: name, in: snapshot).first, holder.token == token
-        else { throw ServiceError.staleToken }
+        var holder = runtime.locks.holder(of: name, token: token)
+        if holder == nil {
+            holder = try await queue(of: name, in: database.snapshot(at: transaction.startTimestamp())).first
+        }
+        guard token > namespace.epoch, let holder, holder.token == token else { throw ServiceError.staleToken }
+        runtime.locks.noteHolder(holder)
         try runtime.checkCurrent(epoch: namespace.epoch, or: .staleToken)
         transaction.check(holder.row, .hasVersion(token))
     }
 
     // MARK: The queue
 
-    private static let lockHeld = ServiceError(.lockHeld, "Try again, or wait for it with waitSeconds.")
-
-    /// In order of arrival.
-    private func queue(of name: [UInt8], in source: some EntrySource) async throws -> [LockRequest] {
-        try await source.entries(in: layout.range(.locks, prefix: name + [0])).map(LockRequest.init)
-            .sorted { $0.token < $1.token }
-    }
-
-    /// Adds a request to the queue, unless the lease has one. Returns the queue at a timestamp after that.
-    private func join(
-        _ name: [UInt8],
-        _ id: LeaseID,
-        _ value: [UInt8],
-        mayWait: Bool
-    ) async throws -> (queue: [LockRequest], at: Timestamp) {
-        var mayPrune = true
-        while true {
-            do {
-                // A free lock is granted by the commit itself, which validates that the queue is still empty.
-                let first = try await database.transact { transaction -> (queue: [LockRequest], row: [UInt8]?) in
-                    let queue = try await self.queue(of: name, in: transaction)
-                    guard queue.isEmpty else { return (queue, nil) }
-                    let snapshot = try await database.snapshot(at: transaction.startTimestamp())
-                    return ([], try await enqueue(name, id, value, behind: [], snapshot, transaction))
-                }
-                if let row = first.value.row {
-                    let entry = StoredEntry(.bytes(id.rawValue.bytes + value), version: first.timestamp)
-                    return ([LockRequest(EntryPage.Entry(key: row, entry: entry))], first.timestamp)
-                }
-                let (queue, snapshot) = (first.value.queue, try await database.snapshot(at: first.timestamp))
-                guard mayWait, !queue.contains(where: { $0.lease == id }) else {
-                    _ = try await lease(id, in: snapshot)
-                    return (queue, snapshot.timestamp)
-                }
-                _ = try await database.transact { try await enqueue(name, id, value, behind: queue, snapshot, $0) }
-                guard let after = try? await database.snapshot(), let queue = try? await self.queue(of: name, in: after)
-                else { throw TransactionError.unknown }
-                return (queue, after.timestamp)
-            } catch TransactionError.refused(let refusal, let key) {
-                // Otherwise another request has taken the slot, or a copy of this one has come first.
-                guard let rejection = rejection(at: key), rejection.code != .staleToken else { continue }
-                guard mayPrune, refusal == .boundReached else { throw rejection }
-                try await pruneAttachments(of: id)
-                mayPrune = false
-            }
-        }
-    }
-
-    /// Writes a request into a slot that is free in the snapshot of the queue, and returns its row.
-    private func enqueue(
-        _ name: [UInt8],
-        _ id: LeaseID,
-        _ value: [UInt8],
-        behind queue: [LockRequest],
-        _ snapshot: Snapshot,
-        _ transaction: Transaction
-    ) async throws -> [UInt8] {
-        let lock = layout.key(.locks, name + [0])
-        let attachment = layout.attachment(of: lock, to: id)
-        let found = try await snapshot.get([layout.key(.leases, id), attachment])
-        let lease = try self.lease(id, stored: found[0])
-        guard queue.count < ServiceLimits.lockWaiters else {
-            throw ServiceError(.limitExceeded, "A lock has at most \(ServiceLimits.lockWaiters) waiters.")
-        }
-        try checkSpace()
-        // Requests that arrive together seldom choose the same slot.
-        let taken = Set(queue.map { UInt64(bytes: $0.row.suffix(8)) })
-        var slot =
-            ((id.rawValue ^ snapshot.timestamp.rawValue) &* 0x9E37_79B9_7F4A_7C15) >> 32 % UInt64(2 * queue.count + 8)
-        while taken.contains(slot) { slot += 1 }
-        transaction.check(layout.key(.leases, id), .exists)
-        transaction.check(attachment, found[1].map { .hasVersion($0.version) } ?? .isAbsent)
-        try transaction.insert(id.rawValue.bytes + value, at: lock + slot.bytes)
-        try attach(lock, suffix: slot.bytes, to: lease, isNew: found[1] == nil, in: transaction)
-        runtime.countWritten(rows: 3, bytes: 2 * name.count + value.count)
-        return lock + slot.bytes
+    private func queue(of name: [UInt8], in snapshot: Snapshot) async throws -> [LockRequest] {
+        LockRequest.inOrderOfArrival(try await snapshot.entries(in: layout.queue(ofLock: name)))
     }
 
     /// Leaves the queue, but only while the request is not the first: a copy of it may have been granted the lock.
@@ -242,21 +178,13 @@ extension NamespaceView {
                 addChecks(transaction)
                 transaction.check(request.row, .hasVersion(request.token))
                 transaction.delete(request.row)
+                transaction.allowDiskReserve()
             }
+            runtime.locks.noteRelease(of: request)
             return true
         } catch TransactionError.refused {
             return false
         }
-    }
-
-    /// Returns when the row is written, and at times without, so that the caller notices the end of its own lease.
-    private func waitForDeletion(
-        of other: LockRequest,
-        after cursor: Timestamp,
-        until deadline: MonotonicTime
-    ) async throws {
-        let wait = max(.milliseconds(1), min(deadline - database.now, .seconds(2)))
-        _ = try await runtime.hub.changes(in: KeyRange(other.row, other.row + [0]), after: cursor, wait: wait)
     }
 }
 
@@ -272,5 +200,6 @@ extension KeyScope {
 }
 
 extension ServiceError {
+    static let lockHeld = ServiceError(.lockHeld, "Try again, or wait for it with waitSeconds.")
     static let staleToken = ServiceError(.staleToken, "The lock was released, or its lease has ended.")
 }

@@ -100,6 +100,7 @@ final class RenewalBatcher: Sendable {
                         transaction.check(layout.key(.leases, id), .exists)
                         transaction.put(lease.encoded, at: layout.key(.leases, id))
                     }
+                    transaction.allowDiskReserve()
                 }
                 return leases.mapValues { lease in
                     var lease = lease

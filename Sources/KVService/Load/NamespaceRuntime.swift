@@ -42,6 +42,7 @@ final class SharedRuntime: Sendable {
     let database: Database
     let direct: (any DirectBackend)?
     let throttle = Throttle()
+    private let catalogTrustedUntil = Mutex(MonotonicTime.zero)
     let sleep: @Sendable (Duration) async throws -> Void
     let pools: NodePools
     private let witness: (any RecoveryWitness)?
@@ -55,6 +56,11 @@ final class SharedRuntime: Sendable {
     }
 
     var recoveredAt: Timestamp { witness?.recoveredAt ?? .zero }
+
+    /// Whether all namespaces are retired that were deleted more than ``NamespaceService/maxStaleness`` ago.
+    var isCatalogTrusted: Bool { database.now < catalogTrustedUntil.withLock { $0 } }
+
+    func trustCatalog(until time: MonotonicTime) { catalogTrustedUntil.withLock { $0 = time } }
 }
 
 /// A node's state for one namespace in one epoch: admission, the shared watch, and the batch of renewals.
@@ -68,15 +74,12 @@ final class NamespaceRuntime: Sendable {
         var nextTurn = MonotonicTime.zero
         var turns = 0
         var retirement: ServiceError.Code?
-        /// The latest grants by name, so that their release needs no read. Never iterated.
-        var grants: [[UInt8]: LockRequest] = [:]
     }
 
     /// A request that would wait longer for its turn is refused.
     private static let maxDelay = Duration.seconds(1)
     /// Without it, the queued reads would time out one after the other while the store is unavailable.
     private static let maxReadDelay = Duration.seconds(5)
-    private static let maxGrants = 1_000
     /// Turns that were not used for so long can be made up for.
     private static let burst = Duration.milliseconds(20)
 
@@ -86,6 +89,8 @@ final class NamespaceRuntime: Sendable {
     let hub: WatchHub
     let revisions = RevisionReader()
     let renewals: RenewalBatcher
+    let leases = LeaseCache()
+    let locks = LockCache()
     private let state = Mutex(State())
 
     init(_ id: NamespaceID, _ shared: SharedRuntime) {
@@ -118,18 +123,6 @@ final class NamespaceRuntime: Sendable {
     }
 
     func takeWrittenBytes() -> Int { state.withLock { state in exchange(&state.writtenBytes, with: 0) } }
-
-    func noteGrant(_ request: LockRequest) {
-        state.withLock { state in
-            if state.grants.count >= Self.maxGrants { state.grants = [:] }
-            state.grants[request.name] = request
-            state.load.lockGrants += 1
-        }
-    }
-
-    func takeGrant(of name: [UInt8], token: Timestamp) -> LockRequest? {
-        state.withLock { $0.grants[name]?.token == token ? $0.grants.removeValue(forKey: name) : nil }
-    }
 
     // MARK: Lifetime
 

@@ -114,25 +114,22 @@ extension NamespaceView {
         _ body: (RecordTransaction) async throws -> Value
     ) async throws -> (value: Value, timestamp: Timestamp) {
         precondition(namespace.hasKeyMetadata, "only a namespace with metadata has records")
-        var mayPrune = true
-        while true {
-            do {
-                var added = (rows: 0, bytes: 0)
-                let committed = try await database.transact { transaction in
+        do {
+            var added = (rows: 0, bytes: 0)
+            let committed = try await pruningFullLeases {
+                try await database.transact { transaction in
                     let records = RecordTransaction(self, transaction)
                     let value = try await body(records)
                     try await records.finish()
                     added = records.added
                     return value
                 }
-                if added.rows > 0 { runtime.countWritten(rows: added.rows, bytes: added.bytes) }
-                return (committed.value, committed.timestamp)
-            } catch let error as TransactionError {
-                guard case .refused(_, let key) = error, let rejection = rejection(at: key) else { throw error }
-                guard mayPrune, let lease = fullLease(in: error) else { throw rejection }
-                try await pruneAttachments(of: lease)
-                mayPrune = false
             }
+            if added.rows > 0 { runtime.countWritten(rows: added.rows, bytes: added.bytes) }
+            return (committed.value, committed.timestamp)
+        } catch let error as TransactionError {
+            guard case .refused(_, let key) = error, let rejection = rejection(at: key) else { throw error }
+            throw rejection
         }
     }
 }

@@ -57,6 +57,7 @@ package struct Watch: Sendable {
         if let member { changes = await member.admit(changes) }
         // A recovery during the wait may have lost writes that were delivered before.
         try view.runtime.checkCurrent(epoch: view.namespace.epoch)
+        if changes.entries.contains(where: { $0.entry == nil }) { try await view.confirmExists() }
         var commits: [WatchPage.Commit] = []
         for change in changes.entries where change.timestamp >= start {
             guard let key = view.scope.known(change.key) else { continue }

@@ -151,7 +151,8 @@ final class ProgressClients: Sendable {
     private func watchWrites(to key: String) async throws {
         var cursor = try await list(key).watchCursor
         while isRunning {
-            async let waiting = { [cursor] in try await self.watch(key, after: cursor, wait: .seconds(10)) }()
+            let start = cursor
+            async let waiting = watch(key, after: start, wait: .seconds(10))
             try await connection.pause(upTo: 1_000)
             let version = try await put(key)
             let writtenAt = connection.elapsed

@@ -1,0 +1,56 @@
+internal import KVStore
+
+/// Removing the rows of deleted namespaces.
+///
+/// No request may mistake a purge for deletions within a namespace that exists. So it begins only when every node has
+/// stopped trusting a catalog with that namespace, and a request that has lasted longer confirms its namespace.
+extension NamespaceService {
+    /// The time from when a node sees a deletion until it may purge: ``maxStaleness``, and the timeouts of a request.
+    static let purgeDelay = Duration.seconds(10)
+    /// Longer than a node with an outdated catalog can still commit to a deleted namespace.
+    private static let lateCommitWindow = Duration.seconds(150)
+
+    /// Deletes the rows in ordinary transactions, so that backups see it. The first call that begins after
+    /// ``lateCommitWindow`` also removes the namespace's last traces.
+    func purge(_ deleted: Catalog.Deleted) async throws {
+        let layout = NamespaceKeys(deleted.id)
+        // Every grant needs an open lease, so the deletion of a lock's holder cannot pass the lock on.
+        try await purge(layout.range(.leases), in: database.snapshot())
+        let snapshot = try await database.snapshot()
+        try await purge(layout.all, in: snapshot)
+        guard deleted.deletedAt.advanced(by: Self.lateCommitWindow) <= snapshot.timestamp else { return }
+        _ = try await database.transact { transaction in
+            for table in [Catalog.Table.usage, .written, .outcomes, .deleted] {
+                transaction.delete(Catalog.key(table, deleted.id))
+            }
+        }
+    }
+
+    private func purge(_ range: KeyRange, in snapshot: Snapshot) async throws {
+        try await snapshot.scanPages(range, limit: 900, valueBytes: 0) { page in
+            var rest = page
+            while !rest.isEmpty {
+                try Task.checkCancellation()
+                let batch = rest.prefix(costing: Attachment.batchBytes, \.entry.storedBytes)
+                _ = try await database.transact { transaction in
+                    for item in batch { transaction.delete(item.key) }
+                }
+                rest.removeFirst(batch.count)
+                // The log is shared with gifts.
+                try await sleep(shared.throttle.spacing == nil ? .milliseconds(20) : .seconds(1))
+            }
+            return true
+        }
+    }
+}
+
+extension NamespaceView {
+    /// Proves that no purge has begun, so that every timestamp which the caller has obtained precedes it. This needs a
+    /// read only if the node's catalog is outdated, as after a pause.
+    func confirmExists() async throws {
+        if runtime.shared.isCatalogTrusted, !runtime.isRetired { return }
+        guard let entry = try await database.latest(of: Catalog.key(of: namespace.name)),
+            try Namespace(entry, epoch: namespace.epoch).id == namespace.id
+        else { throw ServiceError(.namespaceNotFound) }
+    }
+}

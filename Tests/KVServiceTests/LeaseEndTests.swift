@@ -1,0 +1,147 @@
+import ModelStore
+import TestAssertions
+import Testing
+
+@testable import KVService
+@testable import KVStore
+
+/// Closing, large leases, and the independence of expiries.
+@Suite(.timeLimit(.minutes(5))) struct LeaseEndTests {
+    @Test func aClosedLeaseAcceptsNothingAndAnyNodeFinishesIt() async throws {
+        let (world, shop) = try await World.make()
+        let (holder, lease) = (try await shop.grant(30), try await shop.grantLease(ttlSeconds: 30))
+        try await shop.put("a", "1", .lease(lease.id))
+        try await shop.unlock(b("free"), token: shop.take("free", lease.id))
+        try await shop.take("job", holder)
+        let waiter = try await shop.queue(for: "job", lease.id)
+        _ = try await LeaseRemoval(world.service.database, shop.layout).close([lease])
+        try await shop.revokeLease(holder)
+        expect(try await code { try await waiter.value } == .leaseNotFound)
+        expect(try await code { try await shop.take("free", lease.id) } == .leaseNotFound)
+        expect(try await code { try await shop.put("b", "1", .lease(lease.id)) } == .leaseNotFound)
+        expect(try await code { try await shop.renewLease(lease.id) } == .leaseNotFound)
+        expect(try await shop.lease(lease.id).keys == [b("a")])
+        expect(try await shop.leases(after: nil, limit: 9).leases.map(\.expiresAt) == [lease.expiresAt])
+        expect(try await shop.leases(after: lease.id, limit: 9).leases == [])
+        expect(try await world.breaches == [])
+
+        let other = World(world.model)
+        var worker = try await other.worker()
+        try await other.pass(seconds: 1, &worker)
+        #expect(world.model.contents.compactMap { shop.layout.table(of: $0.key) } == [.leaseCount])
+    }
+
+    @Test(arguments: [5, 6] as [FeatureLevel])
+    func aRevocationTakesAlongAKeyThatWasAttachedAfterItsRead(level: FeatureLevel) async throws {
+        let (world, shop) = try await World.make()
+        world.model.level = level
+        let lease = try await shop.grantLease(ttlSeconds: 30)
+        let snapshot = try await world.service.database.snapshot()
+        try await shop.put("late", "1", .lease(lease.id))
+        let commits = try await world.commits {
+            _ = try await LeaseRemoval(world.service.database, shop.layout).revoke(lease, in: snapshot)
+        }
+        #expect(commits.joined().contains(shop.layout.closedLease(lease.id)) == (level == 6))
+        #expect(world.model.contents.compactMap { shop.layout.table(of: $0.key) } == [.leaseCount])
+    }
+
+    @Test(arguments: [false, true])
+    func aLargeLeaseEndsInBatchesWithItsLocksLast(isRevoked: Bool) async throws {
+        let (world, shop) = try await World.make()
+        let lease = try await shop.grant(1)
+        try await shop.take("job", lease)
+        try await shop.put(count: 600, prefix: "k", .lease(lease))
+        expect(try await shop.lease(lease).keys.count == 600)
+        var worker = try await world.worker()
+        let commits = try await world.commits {
+            if isRevoked { try await shop.revokeLease(lease) } else { try await world.pass(seconds: 1.5, &worker) }
+        }
+        #expect(commits.map { $0.count { shop.layout.table(of: $0) == .data } } == [0, 240, 240, 120])
+        #expect(commits.map { $0.count { shop.layout.table(of: $0) == .locks } } == [0, 0, 0, 1])
+        #expect(world.model.contents.compactMap { shop.layout.table(of: $0.key) } == [.leaseCount])
+    }
+
+    @Test func formerKeysDoNotMakeALeaseEndInBatches() async throws {
+        let (_, shop) = try await World.make()
+        let lease = try await shop.grant()
+        for key in ["a", "z"] { try await shop.put(key, "1", .lease(lease)) }
+        try await shop.put(count: 300, prefix: "k", .lease(lease))
+        _ = try await shop.keys.delete(KeySelection(prefix: b("k")))
+        var watch = try await shop.watch(KeySelection(), after: nil)
+        try await shop.revokeLease(lease)
+        expect(try await watch.next(wait: .zero).texts == ["-a -z"])
+    }
+
+    @Test func theAttachmentsOfFormerKeysArePrunedInTheBackground() async throws {
+        let (world, shop) = try await World.make()
+        try await shop.put(count: 100, prefix: "k", .lease(shop.grant()))
+        _ = try await shop.keys.delete(KeySelection())
+        var worker = try await world.worker()
+        try await world.pass(seconds: 0.5, &worker)
+        #expect(!world.model.contents.contains { shop.layout.table(of: $0.key) == .attachments })
+        expect(try await world.breaches == [])
+    }
+
+    @Test func aTransactionPrunesEachOfItsFullLeases() async throws {
+        let (world, shop) = try await World.make()
+        let leases = [try await shop.grant(), try await shop.grant(), try await shop.grant()]
+        for lease in leases {
+            try await shop.put("former", "1", .lease(lease))
+            world.model.damage(shop.layout.key(.attachmentCounts, lease), .counter(Int64(ServiceLimits.attachments)))
+        }
+        try await shop.keys.delete(b("former"))
+        try await shop.run { $0.writes = leases.map { .init(key: b("\($0)"), .put([]), lifetime: .lease($0)) } }
+        expect(try await code { try await shop.put("more", "1", .lease(leases[0])) } == .limitExceeded)
+    }
+
+    @Test func concurrentKeysOfOneLeaseCostOneReadAndOneCommitEach() async throws {
+        let (world, shop) = try await World.make()
+        let lease = try await shop.grant()
+        let trips = try await world.model.trips {
+            let puts = (0..<1_000).map { number in Task { try await shop.put("k\(number)", "1", .lease(lease)) } }
+            for put in puts { _ = try await put.value }
+        }
+        #expect(trips.count == 2_000)
+    }
+
+    @Test func aLeaseThatCannotBeRemovedDelaysNoOtherLeaseOrKey() async throws {
+        let (world, shop) = try await World.make()
+        for number in 0..<20 { try await shop.put("k\(number)", "1", .lease(shop.grant(1))) }
+        try await shop.put("ttl", "1", .seconds(1))
+        var worker = try await world.worker()
+        let stuck = shop.layout.key(.data, b("k0"))
+        world.model.fillDisk { !$0.changes.contains { $0.key == stuck } }
+        try await world.pass(seconds: 1.5, &worker)
+        expect(try await shop.contents == "k0=1 ttl=1")
+        try await world.pass(seconds: 1, &worker)
+        expect(try await shop.contents == "k0=1")
+        world.model.fillDisk { _ in true }
+        try await world.pass(seconds: 0.5, &worker)
+        expect(try await shop.contents == "")
+    }
+
+    @Test func aNamespacesBacklogIsLimitedToItsOwnJobs() async throws {
+        let (world, shop) = try await World.make()
+        _ = try await world.service.create("flood")
+        let flood = try await world.service.open("flood")
+        let flooded = ExpiryWorker(world.service, flood)
+        var (worker, hangingJobs) = (try await world.worker(), 0)
+        for _ in 0..<16 {
+            _ = try await flood.grant(1)
+            try await flooded.follow(wait: .zero)
+            if flooded.startJob(in: .due) != nil { hangingJobs += 1 }
+            try await world.pass(seconds: 0.5, &worker)
+        }
+        #expect(hangingJobs == 8)
+        try await shop.put("a", "1", .lease(shop.grant(1)))
+        try await world.pass(seconds: 1.5, &worker)
+        expect(try await shop.contents == "")
+    }
+}
+
+extension World {
+    /// Returns the keys that each commit of `body` changes.
+    fileprivate func commits(_ body: () async throws -> Void) async throws -> [[[UInt8]]] {
+        try await model.trips(body).compactMap { if case .commit(let keys) = $0 { keys } else { nil } }
+    }
+}
