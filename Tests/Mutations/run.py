@@ -53,6 +53,7 @@ SETS = {
     "people": Set("accounts, guests and payouts", "People/*.patch", "galasim run --workload people", 200),
     "indexes": Set("index upkeep and backfills", "Indexes/*.patch", "galasim run --workload indexes", 500),
     "namespaces": Set("watches, leases and locks", "Namespaces/*.patch", "galasim run --workload namespaces", 300),
+    "progress": Set("their deadlines", "Progress/*.patch", "galasim run --workload progress", 50),
     "gateway": Set("the budget of gateway calls", "Gateway/*.patch", TESTS, None),
     "gaps": Set("lost payments and renewals", "Gaps/*.patch", TESTS, None),
     "background": Set("pacing and shared commits of jobs", "Background/*.patch", TESTS, None),
