@@ -26,6 +26,7 @@ extension NamespaceView {
     package func present() async throws -> Present {
         try await runtime.revisions.share {
             let snapshot = try await database.snapshot()
+            try await confirmExists()
             return Present(snapshot: snapshot, revision: try await revision(at: snapshot.timestamp))
         }
     }

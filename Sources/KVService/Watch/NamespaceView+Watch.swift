@@ -54,10 +54,10 @@ package struct Watch: Sendable {
         } catch {
             throw Self.explained(error)
         }
+        if changes.entries.contains(where: { $0.entry == nil }) { try await view.confirmExists() }
         if let member { changes = await member.admit(changes) }
         // A recovery during the wait may have lost writes that were delivered before.
         try view.runtime.checkCurrent(epoch: view.namespace.epoch)
-        if changes.entries.contains(where: { $0.entry == nil }) { try await view.confirmExists() }
         var commits: [WatchPage.Commit] = []
         for change in changes.entries where change.timestamp >= start {
             guard let key = view.scope.known(change.key) else { continue }
