@@ -25,6 +25,8 @@ extension NamespaceView {
         limit: Int = KeyValueLimits.pageEntries
     ) async throws -> KeyPage {
         let page = try await keys.list(selection, at: timestamp, cursor: cursor, limit: limit)
+        let share = try reserve(page)
+        defer { withExtendedLifetime(share) {} }
         let temporary = try await temporaryKeys(of: page.items, in: database.snapshot(at: page.at))
         return KeyPage(items: page.items.filter { !temporary.contains($0.key) }, next: page.next, at: page.at)
     }
@@ -40,17 +42,15 @@ extension NamespaceView {
                 if case .counter = item.content { throw scope.noCounters(at: row) }
             }
         }
-        return try await keys.admitted(bytes: items.reduce(0) { $0 + $1.content.bytes }, reading: .max) {
+        return try await keys.admitted(bytes: items.reduce(0) { $0 + $1.content.bytes }) {
             let snapshot = try await database.snapshot()
             var current: [EntryPage.Entry] = []
             var wanted: [Wanted] = []
-            // Few at a time, because the present values may be large.
-            for start in stride(from: 0, to: items.count, by: 32) {
-                let entries = try await snapshot.get(Array(stored[start...].prefix(32))).map { $0.map(scope.plain) }
-                for (item, entry) in zip(items[start...], entries) where entry?.content != item.content {
-                    wanted.append((item.key, item.content))
-                    if let entry { current.append(EntryPage.Entry(key: item.key, entry: entry.withoutValue)) }
-                }
+            let entries = try await self.entries(of: stored, ifSizeIs: items.map(\.content.bytes), in: snapshot)
+            for (item, entry) in zip(items, entries) {
+                if let entry, entry.omittedBytes == 0, scope.plain(entry).content == item.content { continue }
+                wanted.append((item.key, item.content))
+                if let entry { current.append(EntryPage.Entry(key: item.key, entry: entry.withoutValue)) }
             }
             let skipped = try await temporaryKeys(of: current, in: snapshot)
             return try await overwrite(current, readAt: snapshot.timestamp, with: wanted, skipping: skipped)
@@ -69,7 +69,10 @@ extension NamespaceView {
     ) async throws -> (transfers: [KeyTransfer], next: [UInt8]?) {
         let limit = ServiceLimits.transferKeys
         let past = try await keys.list(selection, at: timestamp, cursor: cursor, limit: limit)
+        let pastShare = try reserve(past)
         let present = try await keys.list(selection, cursor: cursor, limit: limit)
+        let presentShare = try reserve(present)
+        defer { withExtendedLifetime((pastShare, presentShare)) {} }
         let next = [past.next, present.next].compactMap { $0 }.min { KeyOrder.compare($0, $1) < 0 }
         func covered(_ page: KeyPage) -> [EntryPage.Entry] {
             page.items.filter { item in next.map { KeyOrder.compare(item.key, $0) < 0 } ?? true }
@@ -83,6 +86,25 @@ extension NamespaceView {
             .union(temporaryKeys(of: current, in: database.snapshot(at: present.at)))
         if isPreview { return (Self.transfers(wanted, skipped), next) }
         return (try await overwrite(current, readAt: present.at, with: wanted, skipping: skipped), next)
+    }
+
+    /// Reads only the values that can equal those of a request, so it takes no more memory than the request itself.
+    private func entries(
+        of rows: [[UInt8]],
+        ifSizeIs sizes: [Int],
+        in snapshot: Snapshot
+    ) async throws -> [StoredEntry?] {
+        var entries = try await snapshot.get(rows, valueBytes: 0)
+        let envelopeBytes = scope.hasEnvelopes ? KeyRecord.envelopeBytes : 0
+        let same = rows.indices.filter { entries[$0]?.omittedBytes == sizes[$0] + envelopeBytes }
+        if same.isEmpty { return entries }
+        for (index, entry) in zip(same, try await snapshot.get(same.map { rows[$0] })) { entries[index] = entry }
+        return entries
+    }
+
+    /// Reserves the memory of a page that is kept during further requests to the store.
+    private func reserve(_ page: KeyPage) throws -> Share {
+        try shares.reserve(bytes: page.items.reduce(0) { $0 + $1.key.count + $1.entry.valueBytes })
     }
 
     private static func transfers(_ wanted: [Wanted], _ skipped: Set<[UInt8]>) -> [KeyTransfer] {

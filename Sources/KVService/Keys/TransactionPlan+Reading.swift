@@ -21,7 +21,7 @@ extension TransactionPlan {
         if !reads.isEmpty { try await readKeys(from: source, into: &found) }
         if !rangeReads.isEmpty { try await readRanges(from: source, into: &found) }
         if rangeDeletions.isEmpty { return (found, []) }
-        let batch = try await Self.allKeys(of: rangeDeletions, in: source)
+        let batch = try await allKeys(of: rangeDeletions, in: source)
         var deletions: [EntryPage.Entry] = []
         for index in rangeDeletions.indices {
             let items = try await batch.entries(at: index)
@@ -53,7 +53,8 @@ extension TransactionPlan {
                 indexes.map { rangeReads[$0] },
                 in: source,
                 limit: limit + 1,
-                valueBytes: nil
+                valueBytes: nil,
+                level: store.database.level
             )
             for (number, index) in indexes.enumerated() {
                 let items = try await batch.entries(at: number) { item, position in
@@ -86,7 +87,7 @@ extension TransactionPlan {
     }
 
     private func firstKey(of ranges: [KeyRange], in transaction: Transaction) async throws -> [UInt8]? {
-        let batch = try await RangeBatch(ranges, in: transaction, limit: 1, valueBytes: 0)
+        let batch = try await RangeBatch(ranges, in: transaction, limit: 1, valueBytes: 0, level: store.database.level)
         for index in ranges.indices {
             if let first = try await batch.entries(at: index).first { return first.key }
         }
@@ -98,8 +99,8 @@ extension TransactionPlan {
         changedSince since: Timestamp,
         in transaction: Transaction
     ) async throws -> [UInt8]? {
-        let past = try await Self.allKeys(of: ranges, in: store.snapshot(at: since, field: "unchangedSince"))
-        let present = try await Self.allKeys(of: ranges, in: transaction)
+        let past = try await allKeys(of: ranges, in: store.snapshot(at: since, field: "unchangedSince"))
+        let present = try await allKeys(of: ranges, in: transaction)
         for index in ranges.indices {
             let (then, now) = try await (past.entries(at: index), present.entries(at: index))
             guard max(then.count, now.count) <= ServiceLimits.rangeKeys else { throw Self.tooManyKeys }
@@ -110,10 +111,16 @@ extension TransactionPlan {
     }
 
     /// Reads one key more than the limit, to tell whether a range exceeds it.
-    private static func allKeys<Source: EntrySource>(
+    private func allKeys<Source: EntrySource>(
         of ranges: [KeyRange],
         in source: Source
     ) async throws -> RangeBatch<Source> {
-        try await RangeBatch(ranges, in: source, limit: ServiceLimits.rangeKeys + 1, valueBytes: 0)
+        try await RangeBatch(
+            ranges,
+            in: source,
+            limit: ServiceLimits.rangeKeys + 1,
+            valueBytes: 0,
+            level: store.database.level
+        )
     }
 }
