@@ -28,7 +28,7 @@ struct Evaluation {
         let steps = chosen.steps
         try await transaction.prefetch(steps.compactMap(\.singleKey))
         for case .put(let put) in steps {
-            if put.keepsValue || put.keepsLease, try await transaction.get(put.key) == nil {
+            if put.keepsValue || put.keepsLease, try await get(put.key, .metadata) == nil {
                 throw EtcdError.keyNotFound
             }
             if let lease = put.lease { try await transaction.require(lease) }
@@ -81,13 +81,13 @@ struct Evaluation {
     }
 
     private func put(_ request: PutRequest) async throws -> StepResult.Content {
-        let current = try await transaction.get(request.key)
-        let previous = try await transaction.put(
+        let current = try await get(request.key, request.keepsValue || request.returnsPrevious ? .values : .metadata)
+        _ = try await transaction.put(
             request.keepsValue ? current?.value ?? [] : request.value,
             at: request.key,
             lease: request.keepsLease ? current?.lease : request.lease
         )
-        guard request.returnsPrevious, let previous else { return .put(previous: nil) }
+        guard request.returnsPrevious, let previous = current else { return .put(previous: nil) }
         try holding.add([previous])
         return .put(previous: previous)
     }
@@ -111,8 +111,13 @@ struct Evaluation {
         _ content: RecordSource.Content,
         _ body: ([KeyRecord]) throws -> Void
     ) async throws {
-        let source = try await transaction.records(at: nil)
-        guard span.isOneKey else { return try await source.scan(span.selection, content, body) }
-        if let record = try await source.get(span.key, content) { try body([record]) }
+        guard span.isOneKey else { return try await transaction.records(at: nil).scan(span.selection, content, body) }
+        if let record = try await get(span.key, content) { try body([record]) }
+    }
+
+    private func get(_ key: [UInt8], _ content: RecordSource.Content) async throws -> KeyRecord? {
+        let record = try await transaction.records(at: nil).get(key, content)
+        if let record { try holding.keep(record) }
+        return record
     }
 }

@@ -28,5 +28,10 @@ final class Holding {
         memory.append(try shares.reserve(bytes: bytes * 3))
     }
 
+    /// Reserves the memory for a value that a transaction keeps, but does not return.
+    func keep(_ record: KeyRecord) throws {
+        if !record.value.isEmpty { memory.append(try shares.reserve(bytes: 2 * record.value.count)) }
+    }
+
     func release() { (memory, heldBytes) = ([], 0) }
 }

@@ -47,8 +47,8 @@ struct RangeReader {
 
     private func readOneKey() async throws -> RangeResult {
         guard let record = try await source.get(request.span.key, request.content) else { return RangeResult() }
-        guard !request.onlyCounts, request.admits(record, in: ownRevision) else { return RangeResult(count: 1) }
         try holding.add([record])
+        guard !request.onlyCounts, request.admits(record, in: ownRevision) else { return RangeResult(count: 1) }
         return RangeResult(records: [record], count: 1)
     }
 

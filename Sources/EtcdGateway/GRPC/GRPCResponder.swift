@@ -26,10 +26,10 @@ struct GRPCResponder: Sendable {
     /// Serves a stream of watches or of renewals.
     func serve(_ inbox: Inbox) async {
         do {
-            _ = try await gateway.open(call, for: [call.endpoint == .watch ? .read : .write])
+            let (view, _) = try await gateway.open(call, for: [call.endpoint == .watch ? .read : .write])
             onLoop { $0.writeHeaders() }
             if call.endpoint == .watch {
-                try await WatchSession(gateway, call) { try await send($0) }.run(inbox)
+                try await WatchSession(gateway, call, in: view) { try await send($0) }.run(inbox)
             } else {
                 try await inbox.forEachBatch { requests in
                     try await send(retryingDuringOutage { try await gateway.keepAlive(call, requests) })

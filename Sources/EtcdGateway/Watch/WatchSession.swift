@@ -21,6 +21,8 @@ final class WatchSession: Sendable {
 
     private let gateway: Gateway
     private let call: Gateway.Call
+    /// The namespace and its epoch when the stream began.
+    private let origin: WatchCursor
     private let output: Send
     private let group = WatchGroup()
     private let state = Mutex(State())
@@ -28,8 +30,9 @@ final class WatchSession: Sendable {
     private let progressRequests = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     private let failures = AsyncStream.makeStream(of: EtcdError.self, bufferingPolicy: .bufferingOldest(1))
 
-    init(_ gateway: Gateway, _ call: Gateway.Call, send: @escaping Send) {
+    init(_ gateway: Gateway, _ call: Gateway.Call, in view: NamespaceView, send: @escaping Send) {
         (self.gateway, self.call, output) = (gateway, call, send)
+        origin = view.cursor(at: .zero)
     }
 
     /// Runs until it fails or is cancelled, even after the client's last request.
@@ -111,6 +114,10 @@ final class WatchSession: Sendable {
     private func reportProgress() async throws {
         try await retryingDuringOutage {
             let view = try await gateway.open(call, for: [.read]).view
+            // An idle watch may not have noticed yet that it has lost writes.
+            guard view.cursor(at: .zero) == origin else {
+                throw EtcdError(.unavailable, "gala: the namespace was restored, recovered or replaced")
+            }
             try await group.reportProgress(of: view) { revision in
                 try await send([gateway.header(revision).with(2, "watch_id", integer: WatchRequest.noID)])
             }

@@ -8,6 +8,8 @@ package final class RecordTransaction {
     /// Never iterated.
     private var leases: [LeaseID: Lease] = [:]
     private var mostKeys = 0
+    /// Its admission has reserved the memory for one value.
+    private var prefetchBytesLeft = KeyValueLimits.valueBytes
     /// Whether it has put or deleted a key.
     package private(set) var hasWrites = false
     fileprivate private(set) var added = (rows: 0, bytes: 0)
@@ -46,7 +48,11 @@ package final class RecordTransaction {
             rows.append(row)
             if let lease { rows.append(view.layout.attachment(of: row, to: lease)) }
         }
-        if !rows.isEmpty { _ = try await transaction.get(rows, valueBytes: KeyValueLimits.valueBytes / rows.count) }
+        if rows.isEmpty { return }
+        let valueBytes = max(KeyRecord.envelopeBytes, prefetchBytesLeft / rows.count)
+        for case let entry? in try await transaction.get(rows, valueBytes: valueBytes) {
+            prefetchBytesLeft -= entry.storedBytes - entry.omittedBytes
+        }
     }
 
     /// Makes the transaction commit only if the lease exists.
@@ -60,10 +66,10 @@ package final class RecordTransaction {
         return lease
     }
 
-    /// Returns the record that it replaces.
+    /// Returns the record that it replaces, without its value.
     package func put(_ value: [UInt8], at key: [UInt8], lease id: LeaseID?) async throws -> KeyRecord? {
         try view.checkSpace()
-        let (row, previous) = (try view.scope.stored(key), try await get(key))
+        let (row, previous) = (try view.scope.stored(key), try await records(at: nil).get(key, .metadata))
         transaction.put(try KeyRecord.envelope(value, after: previous, lease: id, level: transaction.level), at: row)
         if let id { try await view.attach(key: row, to: require(id), in: transaction) }
         added.rows += id == nil ? 1 : 4

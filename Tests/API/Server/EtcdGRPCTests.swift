@@ -1,4 +1,6 @@
 import KVService
+import KVStore
+import ModelStore
 import NIOCore
 import NIOHTTP2
 import ServiceLifecycle
@@ -181,6 +183,21 @@ import Testing
             #expect(events.map { $0.list(2)[0][3] } == revisions && responses.last?.revision == revisions.last)
             #expect(events.flatMap { $0.list(3) }.map { $0[3] } == revisions.dropLast())
             #expect(responses.count < 10)
+        }
+    }
+
+    @Test func noProgressIsReportedAcrossARecovery() async throws {
+        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
+            try await GatewayScene.serve(gateway, scene) { port, _ in
+                try await GRPCTestClient.with(port: port) { client in
+                    let stream = client.open("Watch/Watch")
+                    client.send(.watch(.key("a")), on: stream)
+                    _ = try await client.next(on: stream)
+                    scene.server.backend.recoveredAt = try await gateway.service.database.snapshot().timestamp
+                    client.send(Self.progress, on: stream)
+                    expect(try await client.end(of: stream)?.code == .unavailable)
+                }
+            }
         }
     }
 
