@@ -81,6 +81,6 @@ import Testing
         _ = try await world.service.change("shop", quotaBytes: 1 << 20, maxLeaseSeconds: nil)
         let later = try await world.after(kind).shop
         expect(try await record("a", later).created == written)
-        await #expect(throws: TransactionError.snapshotTooOld) { try await later.records(of: [b("a")], at: written) }
+        await #expect(throws: TransactionError.snapshotTooOld) { try await later.keys.get(b("a"), at: written) }
     }
 }
