@@ -91,6 +91,21 @@ struct RevisionTests {
         expect(try await world.service.database.snapshot(at: old).get(shop.scope.stored(b("a")))?.version == old)
     }
 
+    @Test func compactionFreesTheQuotaUpToALimit() async throws {
+        let (world, shop) = try await make()
+        let value = String(repeating: "x", count: 100_000)
+        for _ in 0..<11 { try await shop.put("a", value) }
+        expect(try await world.measured().namespace.isOverQuota)
+        let floor = try await shop.put("b")
+        try await shop.put("a", value)
+        _ = try await shop.compact(to: floor)
+        for _ in 0..<2 { expect(try await 200_000..<210_000 ~= world.measured().namespace.usage.bytes) }
+        _ = try await shop.compact(to: shop.present().revision)
+        expect(try await 100_000..<110_000 ~= world.measured().namespace.usage.bytes)
+        shop.runtime.countWritten(rows: 0, bytes: 257 << 20)
+        expect(try await world.measured().namespace.isOverQuota)
+    }
+
     @Test func previousRecordsTakeOneReadAndAreLimitedInSize() async throws {
         let (world, shop) = try await make()
         try await shop.put("a", "0")

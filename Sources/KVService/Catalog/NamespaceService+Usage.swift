@@ -63,6 +63,10 @@ extension NamespaceService {
             try await deleteUnchanged(expired)
             return true
         }
+        if let view = lastViews.first(where: { $0.namespace.id == id }) {
+            let previous = try stored[0].map { try NamespaceUsage($0) }
+            usage.compacted = try await view.compactedUsage(of: usage, after: previous, in: snapshot)
+        }
         _ = try await database.transact { transaction in
             transaction.check(Catalog.key(.deleted, id), .isAbsent)
             transaction.check(Catalog.key(.usage, id), stored[0].map { .hasVersion($0.version) } ?? .isAbsent)

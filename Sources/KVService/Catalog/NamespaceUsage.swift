@@ -41,12 +41,13 @@ package struct NamespaceUsage: Hashable, Sendable {
     /// The size of all writes ever. It is a counter of its own.
     var written: Int64 = 0
     var outcomes = Outcomes()
+    var compacted = CompactedUsage()
 
     /// A row's overhead beyond the application's key and value.
     package static let rowBytes = 32
 
-    /// The size that counts towards the quota: the current rows and their history.
-    package var bytes: Int64 { max(liveBytes, settledBytes + written - (marks.first?.written ?? 0)) }
+    /// The size that counts towards the quota: the current rows and their history above the compaction floor.
+    package var bytes: Int64 { max(liveBytes, settledBytes + written - (marks.first?.written ?? 0) - compacted.bytes) }
 
     package var keyBytes: Int64 { liveBytes - leaseBytes - lockBytes }
 
@@ -92,6 +93,7 @@ package struct NamespaceUsage: Hashable, Sendable {
         if level >= .outcomeQuotas {
             sizes += [leaseBytes, lockBytes, outcomes.liveBytes, outcomes.settledBytes, outcomes.measuredWritten]
             sizes += self.marks.map(\.writtenOutcomes)
+            sizes += [compacted.written, compacted.bytes]
         }
         let marks = marks.flatMap { $0.timestamp.rawValue.bytes + UInt64($0.written).bytes }
         return Row([measuredAt.rawValue] + sizes.map { UInt64($0) }, marks).encoded
@@ -110,9 +112,10 @@ extension NamespaceUsage {
                 written: Int64(clamping: UInt64(bytes: row.bytes[end - 8..<end]))
             )
         }
-        guard row.numbers.count >= 12 + marks.count else { return }
+        guard row.numbers.count >= 14 + marks.count else { return }
         (leaseBytes, lockBytes) = (row.integer(7), row.integer(8))
         outcomes = Outcomes(liveBytes: row.integer(9), settledBytes: row.integer(10), measuredWritten: row.integer(11))
         for index in marks.indices { marks[index].writtenOutcomes = row.integer(12 + index) }
+        compacted = CompactedUsage(written: row.integer(12 + marks.count), bytes: row.integer(13 + marks.count))
     }
 }

@@ -97,7 +97,7 @@ final class NamespaceRuntime: Sendable {
         shares = NamespaceShares(id, shared.pools)
         layout = NamespaceKeys(id)
         self.shared = shared
-        hub = WatchHub(shared.database, following: layout.watched)
+        hub = WatchHub(shared.database, following: layout.watched, shares)
         renewals = RenewalBatcher(shared.database, layout)
     }
 

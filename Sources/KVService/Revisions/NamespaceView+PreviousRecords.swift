@@ -42,6 +42,8 @@ extension NamespaceView {
 
     private func read(_ keys: [[UInt8]], in snapshot: Snapshot, valueBytes: Int) async throws -> [[UInt8]: StoredEntry]
     {
+        let share = await shares.reserveRead(values: 1)
+        defer { withExtendedLifetime(share) {} }
         let entries = try await snapshot.get(keys.map { scope.base + $0 }, valueBytes: valueBytes)
         return Dictionary(uniqueKeysWithValues: zip(keys, entries)).compactMapValues { $0 }
     }

@@ -75,6 +75,8 @@ package struct Watch: Sendable {
         guard let (keys, snapshot) = firstCommit, cursor.timestamp < start else {
             return try await view.runtime.hub.changes(in: range, after: cursor.timestamp, wait: wait, for: member)
         }
+        let share = await view.shares.reserveRead(values: keys.count)
+        defer { withExtendedLifetime(share) {} }
         let events = zip(keys, try await snapshot.get(keys)).map {
             Changes.Change(key: $0, timestamp: start, entry: $1)
         }

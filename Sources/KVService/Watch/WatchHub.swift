@@ -44,10 +44,12 @@ final class WatchHub: Sendable {
 
     private let database: Database
     private let followed: KeyRange
+    private let shares: NamespaceShares
     private let state = Mutex(State())
 
-    init(_ database: Database, following range: KeyRange) {
+    init(_ database: Database, following range: KeyRange, _ shares: NamespaceShares) {
         self.database = database
+        self.shares = shares
         followed = range
     }
 
@@ -138,6 +140,8 @@ final class WatchHub: Sendable {
         var cursor = cursor
         while true {
             let source = isRecent || range.isEmpty ? followed : range
+            let share = await shares.reserveRead(values: .max)
+            defer { withExtendedLifetime(share) {} }
             // Few at a time, because the leader reads past versions on the loop that gifts need too.
             let changes = try await database.history(in: source, after: cursor, limit: 500)
             let entries = changes.entries.filter { range.contains($0.key) }
