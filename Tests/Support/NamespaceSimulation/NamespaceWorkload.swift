@@ -25,6 +25,7 @@ package final class NamespaceWorkload: ApplicationWorkload {
     private struct State {
         var namespace: UInt64 = 0
         var clients: NamespaceClients?
+        var revisions: RevisionClients?
         var backgroundErrors: [String] = []
     }
 
@@ -41,6 +42,7 @@ package final class NamespaceWorkload: ApplicationWorkload {
 
     package var cuts: [[UInt8]] {
         state.withLock { NamespaceClients.cuts(in: $0.namespace, recent: $0.clients?.latest.rawValue ?? 0) }
+            + (state.withLock { $0.revisions }?.cuts ?? [])
     }
 
     package func start(on node: SimulatedNode) -> Node {
@@ -49,11 +51,16 @@ package final class NamespaceWorkload: ApplicationWorkload {
 
     package func work(_ cluster: SimulatedCluster<Node>) async throws {
         let connection = SimulatedConnection(cluster: cluster, keepsHistory: keepsHistory)
-        defer { state.withLock { $0.clients = nil } }
+        defer { state.withLock { ($0.clients, $0.revisions) = (nil, nil) } }
         do {
             let namespace = try await connection.persist { try await connection.create() }
             let clients = NamespaceClients(connection)
             state.withLock { ($0.namespace, $0.clients) = (namespace.rawValue, clients) }
+            let revisions = RevisionClients(connection)
+            state.withLock { $0.revisions = revisions }
+            // In the other runs, its history begins during the faults.
+            if connection.percent(75) { try await connection.persist { try await revisions.create() } }
+            async let revised: Void = revisions.run()
             cluster.opened()
             async let verified: Void = verifyDuringFaults(connection)
             async let large: Void = hasLargeLease ? LargeLeaseClient(cluster).run() : ()
@@ -61,6 +68,7 @@ package final class NamespaceWorkload: ApplicationWorkload {
             try await verified
             try await large
             for figure in clients.figures { cluster.count(figure.name, by: figure.count) }
+            try await revised
             try await close(connection)
         } catch let error as ServiceError {
             cluster.fail("a request was rejected without cause: \(error)")

@@ -36,20 +36,20 @@ final class RevisionClients: Sendable {
     var latest: Timestamp { state.withLock { $0.latest } }
 
     func run() async throws {
-        try await connection.persist { try await create() }
+        if cuts.isEmpty { try await connection.persist { try await create() } }
         try await withThrowingTaskGroup(of: Void.self) { group in
-            let pause = connection.pick([100, 400, 2_000])
+            let pause = connection.pick([50, 200, 1_500])
             group.addTask { try await self.repeating(upTo: pause) { view, _ in try await self.write(view) } }
             for _ in 0..<2 {
                 group.addTask { try await self.repeating(upTo: 600) { view, _ in try await self.read(view) } }
+                group.addTask { try await self.repeating(upTo: 400) { try await RevisionStream(self, $0, $1).run() } }
             }
-            group.addTask { try await self.repeating(upTo: 4_000) { view, _ in try await self.compact(view) } }
-            group.addTask { try await self.repeating(upTo: 800) { try await RevisionStream(self, $0, $1).run() } }
+            group.addTask { try await self.repeating(upTo: 2_500) { view, _ in try await self.compact(view) } }
             for try await _ in group {}
         }
     }
 
-    private func create() async throws {
+    func create() async throws {
         try await connection.call { node in
             do {
                 _ = try await node.service.create(Self.name, hasKeyMetadata: true)
@@ -130,7 +130,8 @@ final class RevisionClients: Sendable {
     }
 
     func pastRevision(upTo present: Present) -> Timestamp {
-        min(present.revision, connection.pick(state.withLock { Array($0.revisions.suffix(6)) }))
+        let recent = state.withLock { state in state.revisions.suffix(6).filter { $0 >= state.floor } }
+        return min(present.revision, connection.pick(recent))
     }
 
     /// Reads all keys at a revision, and compares them with earlier reads.
