@@ -13,6 +13,7 @@ final class FailingEngine: Engine, @unchecked Sendable {
     /// The size that it reports for any range.
     var fileBytes = 0
     private(set) var reclaimed: [KeyRange] = []
+    let rows = RowCounter()
 
     init(_ engine: any Engine) { self.engine = engine }
 
@@ -43,7 +44,7 @@ final class FailingEngine: Engine, @unchecked Sendable {
 
     func persistedValue(of key: [UInt8]) throws(EngineError) -> [UInt8]? { try engine.persistedValue(of: key) }
     func flush() throws(EngineError) { try engine.flush() }
-    func snapshot() throws(EngineError) -> any EngineSnapshot { try engine.snapshot() }
+    func snapshot() throws(EngineError) -> any EngineSnapshot { rows.counting(try engine.snapshot()) }
     func checkpoint(into directory: String) throws(EngineError) { try engine.checkpoint(into: directory) }
     func fileBytes(in range: KeyRange) -> Int { fileBytes }
     func reclaim(_ range: KeyRange) { reclaimed.append(range) }
@@ -51,6 +52,7 @@ final class FailingEngine: Engine, @unchecked Sendable {
 
     func withValue<R>(of key: [UInt8], _ body: (Span<UInt8>) -> R) throws(EngineError) -> R? {
         try checkReading { $0.contains(key) }
+        rows.count += 1
         return try engine.withValue(of: key, body)
     }
 
@@ -58,6 +60,6 @@ final class FailingEngine: Engine, @unchecked Sendable {
         try checkReading { place in
             range.map { $0.contains(place.lower) || place.contains($0.lower) } ?? true
         }
-        return try engine.iterator(over: range, caching: caching)
+        return rows.counting(try engine.iterator(over: range, caching: caching))
     }
 }
