@@ -126,3 +126,26 @@ def test_one_candidate_leads_at_a_time(cluster, start):
     terms = [text for text, _ in itertools.groupby(text for _, text in app.events("scheduler/", cursor))]
     assert terms == [f"ada {first}", f"bob {second}", f"ada {third}"] and int(first) < int(second) < int(third)
     cluster.run("galactl verify")
+
+
+def test_each_job_of_a_queue_finishes_once(cluster, start):
+    work, add = commands("work_queue.py")
+    jobs = ["resize-1", "resize-2"]
+    stalled = start(f"{work} --seconds=600")
+    assert start(add).process.wait(60) == 0
+    stalled.expect("started resize-1")
+    workers = [start(work)]
+    workers[0].expect("started resize-2", "finished resize-2")
+    stalled.process.send_signal(signal.SIGSTOP)
+    workers.append(start(work))
+    for node in kills(cluster):
+        more = [f"job-{node.id}-{number}" for number in range(10)]
+        assert start(add.replace("resize-1 resize-2", " ".join(more))).process.wait(60) == 0
+        jobs += more
+
+    def items(prefix):
+        return start.app.must("GET", f"/kv?prefix={prefix}")["items"]
+
+    eventually(lambda: not items("queue/"), "the queue is empty", 6 * TTL_SECONDS)
+    assert {line.split()[1] for worker in workers for line in worker.lines} == set(jobs)
+    assert items("finished-jobs")[0]["value"] == encoded(str(len(jobs)))
