@@ -46,12 +46,13 @@ package struct Item: Codable, Sendable {
     package let value: Data?
     package let version: Timestamp?
     package let counter: Bool?
+    let valueBytes: Int?
 
     package var name: ByteString? { keyBase64.map { ByteString($0) } ?? key.map { ByteString($0) } }
 
     /// Nil if the key does not exist.
     var entry: Entry? {
         guard let name, let version else { return nil }
-        return Entry(key: name, value: ByteString(value ?? Data()), version: version)
+        return Entry(key: name, value: ByteString(value ?? Data()), version: version, omittedBytes: valueBytes ?? 0)
     }
 }

@@ -150,6 +150,8 @@ public struct Entry: Hashable, Sendable {
     public let value: ByteString
     /// The commit that wrote the value.
     public let version: Timestamp
+    /// The length of a value that a list has left out.
+    package var omittedBytes = 0
 }
 
 /// The keys of a range at one timestamp.

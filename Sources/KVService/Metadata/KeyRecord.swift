@@ -66,7 +66,9 @@ extension KeyScope {
     /// Returns a key's entry without its envelope, if it has one.
     func plain(_ entry: StoredEntry) -> StoredEntry {
         guard hasEnvelopes, case .bytes(let row) = entry.content else { return entry }
-        return StoredEntry(.bytes(Array(row.dropFirst(KeyRecord.envelopeBytes))), version: entry.version)
+        let value = Array(row.dropFirst(KeyRecord.envelopeBytes))
+        let omittedBytes = max(0, entry.storedBytes - KeyRecord.envelopeBytes - value.count)
+        return StoredEntry(prefix: value, omittedBytes: omittedBytes, version: entry.version)
     }
 
     /// Adds a change to a transaction, with its value in an envelope if the namespace has them.

@@ -43,6 +43,7 @@ import Testing
             let at = try #require(try await send(#""writes": [\#(writes)]"#)["timestamp"].string)
             let first = try await get("?start=b&reverse&keysOnly=true&limit=2")
             #expect(Self.keys(first) == ["d", "c"] && (first.json["items"][0]["value"] == .null) == (list != "/v1/kv"))
+            #expect(first.json["items"][0]["valueBytes"].int == (list == "/v1/kv" ? nil : 1))
             let deleted = try await send(
                 #""ranges": [{"prefix": "", "limit": 1}], "writes": [{"end": "c", "delete": true}]"#
             )

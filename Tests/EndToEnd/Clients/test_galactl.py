@@ -128,6 +128,16 @@ def test_a_lease_keeps_its_keys_while_it_is_renewed(app):
     assert keeper.wait(30) == 1 and app.keys() == []
 
 
+def test_batches_delete_large_values(cluster, app):
+    value = base64.b64encode(bytes(200_000)).decode()
+    items = [{"key": f"k/{number:03}", "value": value} for number in range(300)]
+    lines = [{"format": "gala-export-1", "namespace": "other", "at": "1"}, *items, {"keys": len(items)}]
+    (cluster.directory / "large.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines))
+    app.run("galactl kv import large.jsonl")
+    app.run("galactl kv delete --prefix k/ --batches", words="deleted 300 keys")
+    assert app.keys() == []
+
+
 def test_export_import_revert_and_deletion_take_many_keys(cluster, app):
     large = base64.b64encode(bytes(1 << 20)).decode()
     items = [{"key": f"k/{number:04}", "value": "YQ=="} for number in range(2500)]

@@ -31,6 +31,7 @@ enum KeySchemas {
     static let item = Schema.object(
         keyMembers + [
             optional("value", base64.described("Absent with `keysOnly`.")), required("version", .string()), counter,
+            optional("valueBytes", Schema.integer().described("With `keysOnly`, the length of the value.")),
         ]
     ).named("KeyItem")
 

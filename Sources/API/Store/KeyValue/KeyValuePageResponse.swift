@@ -14,18 +14,22 @@ internal import NIOCore
 /// A page can be several megabytes. The raw values count against the memory budget, and the JSON is generated
 /// incrementally.
 struct KeyValuePageResponse: Sendable {
-    private let entries: [(key: [UInt8], value: [UInt8]?, version: String, isCounter: Bool)]
+    private let entries: [(key: [UInt8], value: [UInt8]?, valueBytes: Int, version: String, isCounter: Bool)]
     /// The members after the items.
     var members: JSON.Members
 
     init(_ page: KeyValuePage) {
-        entries = page.entries.map { ($0.key, $0.value.bytes, String($0.value.version.rawValue), false) }
+        entries = page.entries.map {
+            ($0.key, $0.value.bytes, $0.value.bytes.count, String($0.value.version.rawValue), false)
+        }
         members = [("nextCursor", .optional(page.next.map { PageCursor(key: $0, timestamp: page.timestamp).text }))]
     }
 
     init(_ page: KeyPage, keysOnly: Bool = false) {
         entries = page.items.map { item in
-            (item.key, keysOnly ? nil : VersionedValue(item.entry).bytes, "\(item.entry.version)", item.entry.isCounter)
+            let value = VersionedValue(item.entry).bytes
+            let valueBytes = value.count + item.entry.omittedBytes
+            return (item.key, keysOnly ? nil : value, valueBytes, "\(item.entry.version)", item.entry.isCounter)
         }
         let cursor = page.next.map { PageCursor(key: $0, timestamp: page.at).text }
         members = [("nextCursor", .optional(cursor)), ("at", .timestamp(page.at))]
@@ -57,6 +61,7 @@ struct KeyValuePageResponse: Sendable {
                 version: entry.version,
                 isCounter: entry.isCounter
             )
+            if entry.value == nil { pieces.append(.text(.int(entry.valueBytes), after: ",\"valueBytes\":")) }
             pieces.append(.markup("}"))
         }
         pieces.append(.markup("]"))

@@ -17,6 +17,8 @@ struct KeyValueDelete: AsyncParsableCommand {
     )
 
     private static let batchKeys = 500
+    /// A deletion copies its value to the history, and the partition serves nothing else meanwhile.
+    private static let batchBytes = 8 << 20
 
     @Argument(help: "The key.")
     var key: String?
@@ -55,15 +57,33 @@ struct KeyValueDelete: AsyncParsableCommand {
         try Done(done: "\(key) has no value now").write(connection.output)
     }
 
+    /// Returns the first key after each full batch.
+    private static func batchEnds(of entries: [Entry]) -> [ByteString] {
+        var ends: [ByteString] = []
+        var (keys, bytes) = (0, 0)
+        for entry in entries {
+            if keys == batchKeys || bytes >= batchBytes {
+                ends.append(entry.key)
+                (keys, bytes) = (0, 0)
+            }
+            keys += 1
+            bytes += entry.omittedBytes
+        }
+        return ends
+    }
+
     private func deleteRange(_ client: KeyValueClient) async throws -> Int {
         var (rest, count) = (bounds.range(prefix: prefix ?? ""), 0)
         let progress = BackupProgress("Deleted")
         while batches {
             let entries = try await client.list(rest, limit: Self.batchKeys + 1, keysOnly: true).entries
-            guard let next = entries.dropFirst(Self.batchKeys).first?.key else { break }
-            count += try await client.delete(range: KeyRange(prefix: rest.prefix, start: rest.start, end: next)) ?? 0
-            rest.start = next
-            progress.report(count)
+            let ends = Self.batchEnds(of: entries)
+            if ends.isEmpty { break }
+            for end in ends {
+                count += try await client.delete(range: KeyRange(prefix: rest.prefix, start: rest.start, end: end)) ?? 0
+                rest.start = end
+                progress.report(count)
+            }
         }
         do {
             return count + (try await client.delete(range: rest) ?? 0)

@@ -42,7 +42,7 @@ extension StoredEntry {
     /// The length of the whole value; eight for a counter.
     package var storedBytes: Int { sizeBytes + omittedBytes }
 
-    init(prefix: [UInt8], omittedBytes: Int, version: Timestamp) {
+    package init(prefix: [UInt8], omittedBytes: Int, version: Timestamp) {
         self.init(.bytes(prefix), version: version)
         omitted = UInt32(omittedBytes)
     }
