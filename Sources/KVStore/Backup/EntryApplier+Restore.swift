@@ -17,7 +17,8 @@ extension EntryApplier {
         if let other = found.all.first(where: { $0.latest.version.timestamp != origin.versions[$0.index] }) {
             return .refused(.checkFailed, key: Array(footprint.uses[other.index].key))
         }
-        // These versions are in the past of every feed.
+        // These versions are in the past of every feed and count.
+        recentCounts = RecentCounts()
         let feed = (recorder, journal)
         (recorder, journal) = (nil, nil)
         defer { (recorder, journal) = feed }

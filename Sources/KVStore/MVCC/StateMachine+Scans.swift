@@ -10,9 +10,11 @@ extension StateMachine {
         try PartitionReader.check(range, limit)
         var walk = try walk(over: range, at: timestamp, isReversed: limit.isReversed, budget: budget)
         if emptyRanges.covers(range) { return EntryPage(entries: [], next: nil) }
+        if limit.onlyCounts, let page = try recount(range, at: timestamp) { return page }
         var page: EntryPage
         do { page = try walk.page(of: engine, limit: limit) } catch { throw StateMachineError(error) }
         page.interruption = walk.interruption
+        if limit.onlyCounts { recentCounts.note(page, of: range, at: timestamp) }
         updateEmptyRanges { cache in
             if !walk.hasSeenRows, walk.found.isEmpty, page.next == nil { cache.insert(range) }
             for gap in walk.found { cache.deleted.insert(gap) }

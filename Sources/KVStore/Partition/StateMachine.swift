@@ -145,6 +145,11 @@ public final class StateMachine {
         if applier.emptyRanges.deleted.needsPruning { pruneGaps() }
     }
 
+    var recentCounts: RecentCounts {
+        get { applier.recentCounts }
+        set { applier.recentCounts = newValue }
+    }
+
     var emptyRanges: EmptyRanges { applier.emptyRanges }
 
     func updateEmptyRanges<Value>(_ update: (inout EmptyRanges) -> Value) -> Value { update(&applier.emptyRanges) }

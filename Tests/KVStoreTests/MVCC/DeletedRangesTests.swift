@@ -155,6 +155,23 @@ import Testing
         expect(try queue.head(at: other.now).entries.map(\.key) == [Queue.key(50)])
     }
 
+    @Test func aRepeatedCountReadsOnlyTheWrittenKeys() throws {
+        let queue = try Queue(engine)
+        func size(at time: UInt64) throws -> [Int] {
+            let size = try queue.machine.entries(in: Queue.range, at: Timestamp(time), limit: .counting).counted
+            return [size.keys, size.valueBytes]
+        }
+        try queue.write(.put([1]), 0..<100)
+        expect(try size(at: 1) == [100, 100])
+        try queue.write(.put([1, 2, 3]), [0, 1, 100])
+        try queue.write(.delete, [1, 2])
+        for (time, expected) in [(3 as UInt64, [99, 103]), (1, [100, 100]), (2, [101, 107])] {
+            expect(try rows { expect(try size(at: time) == expected) } < 20)
+        }
+        try queue.machine.step(collect(3))
+        expect(try size(at: 3) == [99, 103])
+    }
+
     @Test func fillingAGapLeavesNoFragments() throws {
         let queue = try Queue(engine)
         try queue.putAndDelete(0..<200)

@@ -92,11 +92,14 @@ extension Transactions {
         walk.beginsWithGap = first.interruption == .tooManySkipped
         let survey = machine.updateEmptyRanges { $0.deleted.beginSurvey(of: rest) }
         let startedAt = loop.environment.clock.now
+        var page = first
         try readSnapshot(of: machine) { rows in
-            .page(first.followed(by: try walk.page(of: rows, limit: limit.forOneResponse.remaining(after: first))))
+            page = first.followed(by: try walk.page(of: rows, limit: limit.forOneResponse.remaining(after: first)))
+            return .page(page)
         } completion: { [unowned self, unowned machine] in
             machine.updateEmptyRanges { $0.deleted.finish(survey, found: walk.found) }
             machine.pruneGaps()
+            if limit.onlyCounts { machine.recentCounts.note(page, of: range, at: timestamp) }
             if first.interruption == .tooManySkipped { compactIfSlow(rest, of: machine, startedAt: startedAt) }
         }
     }

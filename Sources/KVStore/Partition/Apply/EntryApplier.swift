@@ -31,6 +31,7 @@ struct EntryApplier {
     private var isRecentRead = false
     private(set) var writtenKeys: WrittenKeys
     var emptyRanges = EmptyRanges()
+    var recentCounts = RecentCounts()
     var garbage = GarbageCounts()
     var batch = WriteBatch()
     var replacedValues = ReplacedValues()
