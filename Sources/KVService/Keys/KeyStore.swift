@@ -38,7 +38,8 @@ package struct KeyStore: Sendable {
     ) async throws -> KeyPage {
         guard !isReversed || database.level >= .namespaces else { throw ServiceError.upgradeNotFinished }
         let range = try scope.stored(selection)
-        return try await admitted(reading: limit) {
+        // A page of keys is no larger than one value.
+        return try await admitted(reading: keysOnly ? 1 : limit) {
             let snapshot = try await snapshot(at: timestamp)
             var page = EntryPage(entries: [], next: cursor.map { scope.base + $0 })
             let scanLimit = ScanLimit(entries: limit, valueBytes: keysOnly ? 0 : nil, isReversed: isReversed)

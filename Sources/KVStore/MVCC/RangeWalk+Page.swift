@@ -37,14 +37,13 @@ extension RangeWalk {
         return page
     }
 
-    /// Returns the first key that was written after the timestamp.
+    /// Returns the first key that was written after the timestamp. After an interruption, nil proves nothing.
     mutating func firstWrittenKey(of reader: any EngineReader) throws -> [UInt8]? {
         var written: [UInt8]?
         _ = try visit(reader) { [timestamp] row, iterator, _ in
             if row.timestamp > timestamp { written = iterator.userKey }
             return written == nil
         }
-        precondition(interruption == nil, "a validation must not have a budget")
         return written
     }
 }

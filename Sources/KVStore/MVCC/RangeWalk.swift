@@ -78,7 +78,8 @@ struct RangeWalk {
             let part = gap.range.overlap(with: range)
             guard try walk(to: start(of: part), reader, visitor) else { return false }
             if gap.newest > timestamp { budget.rows -= (laterWrites?.sizeBytes ?? 0) / Self.journalBytesPerRow }
-            guard checkBudget() else { return false }
+            // The walk then stops at the next row, because callers decode the key at which a page ends.
+            if budget.isSpent { break }
             for empty in gap.newest > timestamp ? unwrittenParts(of: part) : [part] {
                 guard try walk(to: start(of: empty), reader, visitor) else { return false }
                 extendRun(by: DeletedRanges.minRows, newest: min(gap.newest, timestamp))

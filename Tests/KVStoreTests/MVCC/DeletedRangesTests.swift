@@ -172,6 +172,20 @@ import Testing
         expect(try size(at: 3) == [99, 103])
     }
 
+    @Test func anOldTransactionSeesAWriteAtTheEndOfAShortOrALongRange() throws {
+        let queue = try Queue(engine)
+        for batch in [0..<600, 600..<1_200] { try queue.write(.put([1]), batch) }
+        let start = queue.now
+        let longKeys = (0..<400).map { [UInt8](repeating: 1, count: 900) + Queue.key($0) }
+        try queue.machine.step(
+            once(at: start + 1, TransactionDraft(changes: longKeys.map { .init(key: $0, .put([])) }))
+        )
+        let ranges = [Queue.range, KeyRange(Queue.key(1_190), Queue.range.upper)]
+        for range in ranges { expect(try queue.isUnchanged(range, since: start)) }
+        try queue.write(.delete, [1_199])
+        for range in ranges { expect(try !queue.isUnchanged(range, since: start)) }
+    }
+
     @Test func fillingAGapLeavesNoFragments() throws {
         let queue = try Queue(engine)
         try queue.putAndDelete(0..<200)

@@ -4,7 +4,7 @@ internal import Raft
 struct LongReads {
     fileprivate struct Read {
         let request: PartitionRequest
-        /// What the loop has found. It is a valid, short response.
+        /// What the loop has found. It may be nothing, and its `next` need not be a key.
         let first: PartitionResponse
         let machine: StateMachine
         let epoch: UInt64
@@ -16,9 +16,19 @@ struct LongReads {
     fileprivate var queue: [Read] = []
     fileprivate var compactedAt: MonotonicTime?
 
-    fileprivate static let limit = 64
+    /// For the applications' reads, and again for the others.
+    private static let limit = 64
 
     var count: Int { queue.count }
+
+    /// The site's reads go before those of applications. Returns false if too many of its kind are waiting.
+    fileprivate mutating func add(_ read: Read) -> Bool {
+        let isOfNamespace = read.request.readsNamespace
+        guard queue.count(where: { $0.request.readsNamespace == isOfNamespace }) < Self.limit else { return false }
+        let index = isOfNamespace ? nil : queue.dropFirst().firstIndex(where: \.request.readsNamespace)
+        queue.insert(read, at: index ?? queue.count)
+        return true
+    }
 }
 
 /// Continues reads on the reader thread, from an engine snapshot: long scans such as a backup's, counts, and reads that
@@ -45,19 +55,16 @@ extension Transactions {
             lastTick: loop.ticks + options.participant.patienceTicks,
             requester: requester
         )
-        guard longReads.count < LongReads.limit else {
-            // The page may be empty, and its caller would ask again at once.
-            return nextTick { [unowned self] in respond(requester, first) }
-        }
-        longReads.queue.append(read)
+        guard longReads.add(read) else { return respond(requester, .overloaded) }
         if longReads.count == 1 { begin(read) }
     }
 
     private func begin(_ read: LongReads.Read) {
         let machine = read.machine
-        guard !loop.isEnding, loop.ticks < read.lastTick, contents(of: machine.keys.partition)?.machine === machine,
+        guard loop.ticks < read.lastTick else { return finishLongRead(with: .overloaded) }
+        guard !loop.isEnding, contents(of: machine.keys.partition)?.machine === machine,
             machine.matchesEngine, machine.facts.epoch == read.epoch
-        else { return finishLongRead(with: read.first) }
+        else { return finishLongRead(with: .moved(to: nil, mayHappen: false)) }
         do throws(StateMachineError) {
             switch (read.request, read.first) {
             case (.scan(let range, let timestamp, let limit), .page(let first)):
@@ -100,7 +107,10 @@ extension Transactions {
             machine.updateEmptyRanges { $0.deleted.finish(survey, found: walk.found) }
             machine.pruneGaps()
             if limit.onlyCounts { machine.recentCounts.note(page, of: range, at: timestamp) }
-            if first.interruption == .tooManySkipped { compactIfSlow(rest, of: machine, startedAt: startedAt) }
+            // A long scan is slow anyway.
+            if first.interruption == .tooManySkipped, limit.entries <= options.loopScanEntries {
+                compactIfSlow(rest, of: machine, startedAt: startedAt)
+            }
         }
     }
 
@@ -108,7 +118,7 @@ extension Transactions {
     /// page, which the engine may pass when it looks ahead.
     private func compactIfSlow(_ range: KeyRange, of machine: StateMachine, startedAt: MonotonicTime) {
         let now = loop.environment.clock.now
-        guard !loop.isEnding, now - startedAt >= .milliseconds(20) else { return }
+        guard !loop.isEnding, loop.store.diskLevel < .tight, now - startedAt >= .milliseconds(20) else { return }
         if let last = longReads.compactedAt, now - last < .seconds(60) { return }
         longReads.compactedAt = now
         try? machine.engine.reclaim(KeyRange(machine.keys.current(range.lower), machine.keys.current(range.upper)))
@@ -152,6 +162,14 @@ extension PartitionRequest {
     var mayBeLong: Bool {
         switch self {
         case .scan, .read(_, _?, _, _?): true
+        default: false
+        }
+    }
+
+    fileprivate var readsNamespace: Bool {
+        switch self {
+        case .scan(let range, _, _): range.lower.first == KeySpace.namespaces
+        case .read(let keys, _, _, _): keys.first?.first == KeySpace.namespaces
         default: false
         }
     }

@@ -43,28 +43,39 @@ extension EntryApplier {
         }
         guard !footprint.ranges.isEmpty, start < .max else { return nil }
         // Whether a replica has these writes depends on its uptime, but both ways find a key in the same cases.
-        if let writes = journal?.excerpt(of: keys.partition, after: start) {
-            return writes.firstKey(in: footprint.ranges)
-        }
+        let writes = journal?.excerpt(of: keys.partition, after: start)
+        if let writes, writes.sizeBytes <= Self.quickJournalBytes { return writes.firstKey(in: footprint.ranges) }
         // The iterator does not see the unwritten batch.
         try writeEarlier()
+        let count = footprint.ranges.count
+        let short = ReadBudget(
+            rows: 1_024 / count,
+            bytes: ReadBudget.loopBytes / count,
+            maxSkipped: DeletedRanges.minRows
+        )
         for range in footprint.ranges {
-            if let key = try scan(range, forWriteAfter: start) { return key }
+            var walk = walk(over: range, since: start, budget: writes == nil ? .unlimited : short)
+            let written: [UInt8]?
+            do { written = try walk.firstWrittenKey(of: engine) } catch { throw StateMachineError(error) }
+            for gap in walk.found { emptyRanges.deleted.insert(gap) }
+            if let written { return written }
+            if let writes, walk.interruption != nil { return writes.firstKey(in: footprint.ranges) }
         }
         return nil
     }
 
-    private mutating func scan(_ range: KeyRange, forWriteAfter start: Timestamp) throws(StateMachineError) -> [UInt8]?
-    {
+    /// If the node has written more since a transaction began, reading a short range is quicker than searching it.
+    private static var quickJournalBytes: Int { 256 << 10 }
+
+    private func walk(over range: KeyRange, since start: Timestamp, budget: ReadBudget) -> RangeWalk {
         let gaps = emptyRanges.deleted.gaps(in: range)
         // A gap with later deletions has to be walked, and in a queue they are at its end.
         let isReversed = gaps.contains { $0.newest > start }
-        var walk = RangeWalk(keys, over: range, at: start, isReversed: isReversed, budget: .unlimited)
+        var walk = RangeWalk(keys, over: range, at: start, isReversed: isReversed, budget: budget)
         walk.known = gaps
-        // Without a budget, the walk cannot tell whether the engine skips many rows. In a queue it would, every time.
-        walk.beginsWithGap = gaps.isEmpty && range.lower.first == KeySpace.namespaces
-        defer { for gap in walk.found { emptyRanges.deleted.insert(gap) } }
-        do { return try walk.firstWrittenKey(of: engine) } catch { throw StateMachineError(error) }
+        // Without a limit, the walk cannot tell whether the engine skips many rows. In a queue it would, every time.
+        walk.beginsWithGap = budget.maxSkipped == nil && gaps.isEmpty && range.lower.first == KeySpace.namespaces
+        return walk
     }
 
     /// Returns the first key with a version that `timestamp` must be above but is not.
