@@ -74,7 +74,10 @@ class Namespace:
 
     def transact(self, until: float = math.inf, **members: object) -> Any:
         """The id makes the transaction take effect once, however often it is sent."""
-        return self.request("POST", "/transactions", {"id": uuid.uuid4().hex, **members}, until=until)
+        # An outcome takes space for 48 hours by default, but only has to outlast the retries.
+        seconds = 600 if until < time.monotonic() + 300 else 48 * 3600
+        body = {"id": uuid.uuid4().hex, **members}
+        return self.request("POST", "/transactions", body, until=until, idSeconds=seconds)
 
     def mirror(self, prefix: str) -> Iterator[dict[str, str]]:
         """Yields the keys below a prefix, without it: as they are now, and after each transaction that changes them."""

@@ -82,7 +82,10 @@ def work(namespace: gala.Namespace, lease: gala.Lease, seconds: int) -> None:
 def main(namespace: gala.Namespace, options: argparse.Namespace) -> None:
     for text in options.jobs:
         key = f"{JOBS}{time.time_ns():020}-{uuid.uuid4().hex}"
-        namespace.transact(writes=[{"key": key, "value": gala.encoded(text)}])
+        try:
+            namespace.transact(time.monotonic() + 120, writes=[{"key": key, "value": gala.encoded(text)}])
+        except TimeoutError:
+            raise SystemExit(f"{text} may have been added; the jobs after it were not") from None
     while not options.jobs:
         try:
             with gala.Lease(namespace, options.ttl) as lease:
