@@ -19,7 +19,7 @@ extension EntryApplier {
 
     /// Removes each namespace's rows up to the safe point, except its last commit's. Earlier entries must be written.
     ///
-    /// It goes backwards, so that no seek passes over the rows that it has removed before.
+    /// It goes backwards, because the rows that it has removed before are at the start of each namespace.
     mutating func trimTimeline() throws {
         if facts.timeline == .off { return }
         let rows = try engine.iterator(over: keys.all(PartitionKeys.Space.timeline), caching: .bypass)
