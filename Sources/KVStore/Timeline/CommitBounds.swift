@@ -22,7 +22,8 @@ package struct CommitBounds: Hashable, Sendable {
         last = max(last, other.last)
         unchangedThrough = min(unchangedThrough, other.unchangedThrough)
         safePoint = max(safePoint, other.safePoint)
-        keys = keys.flatMap { own in other.keys.map { own + $0 } }?.sorted { KeyOrder.compare($0, $1) < 0 }
+        let added = other.keys
+        keys = keys.flatMap { own in added.map { own + $0 } }?.sorted { KeyOrder.compare($0, $1) < 0 }
     }
 
     func encode(into bytes: inout [UInt8]) {
