@@ -1,5 +1,6 @@
 import API
 import Domain
+import EtcdGateway
 import FoundationEssentials
 import GalaCertificates
 
@@ -20,6 +21,9 @@ struct CertificateChecks {
         }
         if let chain = configuration.httpCertificate?.chain {
             checks.append(check("http-certificate", chain, CertificateValidity(chainFile: chain)))
+        }
+        if let file = configuration.etcd?.clientAuthority {
+            checks.append(check("client-authority", file, CertificateValidity(authorityFile: file)))
         }
         if let file = configuration.outgoing.mail?.authority {
             checks.append(check("mail-authority", file, CertificateValidity(authorityFile: file)))

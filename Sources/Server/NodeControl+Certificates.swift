@@ -1,4 +1,5 @@
 import API
+import EtcdGateway
 import FoundationEssentials
 import GalaCertificates
 
@@ -9,6 +10,7 @@ extension NodeControl {
             (.nodeCertificate, configuration.identity?.certificate.chain),
             (.nodeAuthority, configuration.identity?.authority),
             (.httpCertificate, configuration.httpCertificate?.chain),
+            (.etcdClientAuthority, configuration.etcd?.clientAuthority),
         ]
         let samples = files.compactMap { setting, file -> MetricFamily.Sample? in
             guard let file, let end = CertificateSummary.end(ofFile: file) else { return nil }

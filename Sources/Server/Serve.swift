@@ -86,13 +86,15 @@ struct Serve: AsyncParsableCommand {
     @Option(help: ArgumentHelp("false serves only the key-value service and the console.", valueName: "word"))
     var siteEnabled: String?
     @Option(
-        help: ArgumentHelp("The address for clients of etcd's JSON gateway. Default: none.", valueName: "host:port")
+        help: ArgumentHelp("The address for etcd's clients. Default: none.", valueName: "host:port")
     )
     var etcdListen: String?
     @Option(help: ArgumentHelp("The namespace that they use without a login (loopback only).", valueName: "name"))
     var etcdNamespace: String?
     @Option(help: ArgumentHelp("The URL of each node's gateway: 1=https://HOST:PORT,2=…", valueName: "list"))
     var etcdUrls: String?
+    @Option(help: ArgumentHelp("The CA certificate that signs the gateway's client certificates.", valueName: "file"))
+    var etcdClientAuthority: String?
     @Option(help: ArgumentHelp("The base URL of links in messages: https://HOST.", valueName: "url"))
     var siteUrl: String?
     @Option(help: ArgumentHelp("The mail server: smtp://HOST:PORT or smtps://HOST:PORT.", valueName: "url"))
@@ -246,6 +248,7 @@ struct Serve: AsyncParsableCommand {
             .notificationsUnconfirmedPerDay: notificationsUnconfirmedPerDay,
             .eventsListing: eventsListing, .siteEnabled: siteEnabled,
             .etcdListen: etcdListen, .etcdNamespace: etcdNamespace, .etcdURLs: etcdUrls,
+            .etcdClientAuthority: etcdClientAuthority,
         ]
         var options: [String: String] = [:]
         for (name, value) in given { options[name.rawValue] = value }

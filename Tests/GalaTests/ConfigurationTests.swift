@@ -57,6 +57,8 @@ import Testing
             (["etcd.listen": "127.example.org:2379", "etcd.namespace": "a"], "must be a loopback address"),
             (["etcd.namespace": "a"], "together with etcd.listen"), (["etcd.listen": "0.0.0.0:2379"], "etcd.urls"),
             (["etcd.listen": "0.0.0.0:2379", "etcd.urls": "1=a:2379"], "must map node IDs to URLs"),
+            (["etcd.clientAuthority": "ca.pem"], "together with etcd.listen"),
+            (["etcd.listen": "10.0.0.1:2379", "etcd.clientAuthority": "ca.pem"], "set http.certificate"),
         ]
         for (options, words) in refused {
             #expect(violations(Self.file, [:], options).map { $0.contains(words) } == [true], "\(options)")

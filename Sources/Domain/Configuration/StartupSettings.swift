@@ -41,7 +41,7 @@ package enum StartupSettings {
             reason: "It depends on the network that each node is in, and protects that network."
         ),
         Group(
-            names: ["etcd.listen", "etcd.namespace", "etcd.urls"],
+            names: ["etcd.listen", "etcd.namespace", "etcd.urls", "etcd.clientAuthority"],
             reason: "It decides where a node listens for etcd's clients, and whether they log in."
         ),
         Group(names: ["site.enabled"], reason: "It decides which routes and pages a node has."),

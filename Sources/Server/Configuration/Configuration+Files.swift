@@ -1,3 +1,5 @@
+import EtcdGateway
+import GalaCertificates
 import GalaNode
 
 extension Configuration {
@@ -8,6 +10,11 @@ extension Configuration {
             violations += Self.violations(identity.certificate, (.nodeCertificate, .nodeKey), identity.authority)
         }
         if let httpCertificate { violations += Self.violations(httpCertificate, (.httpCertificate, .httpKey), nil) }
+        if let file = etcd?.clientAuthority,
+            let defect = ClientAuthority.defect(ofFile: file, nodeAuthority: identity?.authority)
+        {
+            violations.append(Settings.Violation(source: .file(SettingName.etcdClientAuthority.rawValue), rule: defect))
+        }
         return violations
     }
 

@@ -20,6 +20,7 @@ enum SettingName: String, CaseIterable {
     case etcdListen = "etcd.listen"
     case etcdNamespace = "etcd.namespace"
     case etcdURLs = "etcd.urls"
+    case etcdClientAuthority = "etcd.clientAuthority"
     case dataDirectory = "data.directory"
     case storePartitions = "store.partitions"
     case storeRetentionSeconds = "store.retentionSeconds"

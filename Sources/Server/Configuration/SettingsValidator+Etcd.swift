@@ -6,7 +6,7 @@ extension SettingsValidator {
     /// Returns nil if the gateway is off.
     mutating func etcd(of configuration: Configuration) -> GatewayOptions? {
         guard settings.value(.etcdListen) != nil else {
-            for name in [SettingName.etcdNamespace, .etcdURLs] where settings.value(name) != nil {
+            for name in [SettingName.etcdNamespace, .etcdURLs, .etcdClientAuthority] where settings.value(name) != nil {
                 reject(name, "must be set together with etcd.listen")
             }
             return nil
@@ -23,12 +23,16 @@ extension SettingsValidator {
                 reject(.etcdNamespace, "turns the login off, so etcd.listen must be a loopback address")
             }
         }
+        let hasTLS = options.namespace == nil && configuration.httpCertificate != nil
+        options.clientAuthority = text(.etcdClientAuthority)
+        if options.clientAuthority != nil, !hasTLS {
+            reject(.etcdClientAuthority, "needs TLS and the login: set http.certificate, and not etcd.namespace")
+        }
         if settings.value(.etcdURLs) != nil {
             options.urls = gatewayURLs()
         } else if listen.isWildcard {
             reject(.etcdURLs, "must be set if etcd.listen is the address of all interfaces")
         } else {
-            let hasTLS = options.namespace == nil && configuration.httpCertificate != nil
             options.urls = [options.node: "\(hasTLS ? "https" : "http")://\(listen)"]
         }
         return options

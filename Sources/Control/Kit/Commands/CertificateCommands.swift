@@ -4,8 +4,8 @@ import GalaCertificates
 struct CertificateCommands: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "cert",
-        abstract: "Create and list the certificates that authenticate nodes.",
-        subcommands: [CreateAuthority.self, CreateNode.self, List.self]
+        abstract: "Create and list the certificates that authenticate nodes and clients.",
+        subcommands: [CreateAuthority.self, CreateNode.self, CreateClientAuthority.self, CreateClient.self, List.self]
     )
 
     struct CreateAuthority: AsyncParsableCommand {
