@@ -150,8 +150,8 @@ computing-tests:
 smoke: python # run the main journeys on real nodes, with the programs that were built last
 	$(TRIAL) smoke $(OPTIONS)
 
-etcd-answers: python # compare the etcd gateway's answers to random requests with those of etcd
-	$(TRIAL) etcd-answers --short $(OPTIONS)
+etcd-answers: python # compare the etcd gateway's answers with those of etcd, and run etcdctl
+	$(TRIAL) etcd-answers etcdctl --short $(OPTIONS)
 
 releases: released-data released-library # check the programs built by `make test` against earlier releases
 

@@ -62,9 +62,9 @@ jobs:
       - name: Trust the checkout
         run: git config --global --add safe.directory '*'
       - uses: ./.github/actions/restore-build
-      # For the S3 server.
+      # For the S3 server and for Kubernetes.
       - uses: mamba-org/setup-micromamba@v2
-        if: matrix.part == 'package'
+        if: matrix.part == 'package' || matrix.part == 'trials'
         with:
           init-shell: none
       - run: make nightly PARTS=${{ matrix.part }} ${{ inputs.setting != 'long' && 'SHORT=1' || '' }}

@@ -12,7 +12,7 @@ Usage: run.sh start [--background] | stop | clean
           they are ready, and makes a test donation. Ctrl-C stops the cluster; --background leaves it running. GALA_…
           variables override the nodes' files: GALA_MAIL_URL=smtp://127.0.0.1:2525 run.sh start
           SITE=0 starts the nodes without the site, the sandbox and the donation.
-          ETCD=1 also serves the namespace `etcd` to clients of etcd's JSON gateway, on 2379, 2381 and 2383.
+          ETCD=1 also serves the namespace `etcd` to etcd's clients, on 2379, 2381 and 2383.
   stop    gracefully stops the nodes, including those started by hand, and the sandbox.
   clean   deletes all data, keys and mails. The cluster must be stopped.
 USAGE

@@ -1,6 +1,6 @@
-"""Random requests to etcd's JSON gateway, of which about a fifth are bad.
+"""Random requests in the form of etcd's JSON gateway, of which about a fifth are bad.
 
-They leave out what the manual lists as different, and three defects of etcd 3.4 that Gala does not have:
+They leave out what the manual lists as different, and three defects of etcd that Gala does not have:
 
 - Without `sort_order`, etcd applies `limit` before `sort_target`.
 - It misses that a key is put twice, or put and deleted, if the deletion's range has no end or is in a later nested

@@ -1,26 +1,26 @@
 """The same seeded requests give the same responses and watch events from Gala's gateway and from etcd.
 
+Each seed runs through JSON and through gRPC, and ends with compactions.
 Requests go to Gala's nodes in turn, while its namespace is split between the keys and before the leases. Before the
 comparison, revisions and leases are replaced by their ranks, and the events of one revision are sorted by key.
 Errors are compared by status and code, and by text if it is one of etcd's own, which clients match.
 """
 
 import base64
-import bisect
 import collections
 import concurrent.futures
-import contextlib
 import itertools
 import json
 import random
 import threading
 import time
 
+import pytest
 from harness import Failed, say, wait_for
-from harness.transport import connect, exchange
 
 from .generator import KEYS, Generator, Lease, Revision, encoded
-from .systems import Etcd, Gala
+from .protocols import GRPC, JSON
+from .systems import Etcd
 
 FUTURE = 1 << 61
 UNKNOWN_LEASE = 12345
@@ -31,10 +31,8 @@ EVERYTHING = {"key": encoded(b"\0"), "range_end": encoded(b"\0")}
 class Side:
     """One system, and the numbers that it has given to revisions and leases."""
 
-    def __init__(self, urls, token=None):
-        self.urls = itertools.cycle(urls)
-        self.connections = itertools.cycle([connect(url) for url in urls])
-        self.headers = {"Authorization": token} if token else {}
+    def __init__(self, connections):
+        self.connections = itertools.cycle(connections)
         self.revisions, self.leases = [], []
         self.revisions.append(int(self.send("kv/range", EVERYTHING).json["header"]["revision"]))
 
@@ -49,7 +47,7 @@ class Side:
         return body if isinstance(body, bytes) else json.dumps(body, default=number).encode()
 
     def send(self, path, body):
-        return exchange(next(self.connections), "POST", f"/v3/{path}", self.render(body), self.headers)
+        return next(self.connections).call(path, self.render(body))
 
     def normalized(self, value, name=None):
         if isinstance(value, list):
@@ -57,39 +55,23 @@ class Side:
             return sorted(items, key=str) if name in ("keys", "leases") else items
         if isinstance(value, dict):
             if name == "header":
-                # That of a read is the time of its snapshot, which lies between two writes.
-                revision = bisect.bisect_right(self.revisions, int(value.get("revision", 0))) - 1
-                return {"members": sorted(value), "revision": revision}
+                return {"members": sorted(value), "revision": self.normalized(value.get("revision"), "revision")}
             if "grantedTTL" in value:
                 value = value | {"TTL": 0 < int(value["TTL"]) <= int(value["grantedTTL"])}
             return {name: self.normalized(member, name) for name, member in value.items()}
-        numbers = {"create_revision": self.revisions, "mod_revision": self.revisions}
+        numbers = dict.fromkeys(["revision", "create_revision", "mod_revision", "compact_revision"], self.revisions)
         known = (numbers | {"ID": self.leases, "lease": self.leases}).get(name, [])
         return f"#{known.index(int(value))}" if known and isinstance(value, str) and int(value) in known else value
 
 
 class Watch:
-    """Reads a stream on a thread. Each chunk must be one message."""
+    """Reads a stream on a thread."""
 
     def __init__(self, side, body):
         self.side, self.messages = side, []
-        self.connection = connect(next(side.urls), timeout=None)
-        self.connection.request("POST", "/v3/watch", side.render(body), side.headers)
-        self.response = self.connection.getresponse()
-        assert self.response.status == 200 and self.response.chunked, self.response.read()
-        self.created = self.next()
-        threading.Thread(target=self.follow, daemon=True).start()
-
-    def next(self):
-        while size := int(self.response.fp.readline().strip() or b"0", 16):
-            # After a long message, etcd sends the line break in a chunk of its own.
-            if chunk := self.response.fp.read(size + 2).strip():
-                return json.loads(chunk)
-        return None
-
-    def follow(self):
-        with contextlib.suppress(OSError):
-            self.messages.extend(iter(self.next, None))
+        stream = next(side.connections).watch(side.render(body))
+        self.created = next(stream)
+        threading.Thread(target=self.messages.extend, args=(stream,), daemon=True).start()
 
     def events(self):
         assert all("events" in message.get("result", {}) for message in self.messages), self.messages[-1]
@@ -122,7 +104,7 @@ class Run:
         what = f"{path} {body}"
         self.expect_equal(f"{what}\n{expected}\n{found}", expected.status, found.status)
         self.outcomes[expected.status] += 1
-        if expected.status != 200:
+        if "error" in expected.json:
             names = ["code", "error", "message"] if expected.json["error"].startswith("etcdserver:") else ["code"]
             return self.expect_equal(what, *([answer.json[name] for name in names] for answer in (expected, found)))
         has_written = int(expected.json.get("header", {}).get("revision", 0)) > self.etcd.revisions[-1]
@@ -153,11 +135,25 @@ class Run:
             count += sum(map(len, expected[1:]))
         return count
 
+    def compact(self, requests):
+        """This comes last, because it depends on timing whether a compaction overtakes an open watch."""
+        self.send("kv/compaction", {"revision": Revision(len(self.etcd.revisions) // 2, is_text=True)})
+        for number in range(requests):
+            if number % 10 == 0:
+                self.send("kv/compaction", {"revision": self.generator.revision()})
+            self.send(*self.generator.request())
+        ends = []
+        for side in (self.etcd, self.gala):
+            watch = Watch(side, {"create_request": EVERYTHING | {"start_revision": Revision(1, is_text=True)}})
+            end = side.normalized(wait_for(watch.messages.copy, "the watch is cancelled")[0]["result"])
+            ends.append((end.get("canceled"), end.get("compact_revision")))
+        self.expect_equal("a watch below the compaction", *ends)
 
-def compare(host, gala, name, seed, requests):
+
+def compare(host, gala, protocol, name, seed, requests):
     etcd = Etcd(host)
     namespace, secret = gala.create(name)
-    run = Run(seed, Side([etcd.url]), Side(list(gala.urls.values()), secret))
+    run = Run(seed, Side([protocol(etcd.url)]), Side([protocol(url, secret) for url in gala.urls.values()]))
     run.watch({"create_request": EVERYTHING | {"prev_kv": True}})
     # Tables 1 and 3 have the keys and the leases.
     cuts = [b"\3", *(b"\1" + key for key in run.generator.random.sample(KEYS, 3))]
@@ -175,7 +171,8 @@ def compare(host, gala, name, seed, requests):
         for split in splits:
             split.result()
         events = run.finish()
-        etcd.process.kill()
+        run.compact(requests // 5)
+        etcd.remove()
     say(f"seed {seed}: {dict(sorted(run.outcomes.items()))} by status, {events} events, {len(splits)} splits")
 
 
@@ -191,14 +188,15 @@ class Stalls(threading.Thread):
             self.count += time.monotonic() - began > 3
 
 
-def test_random_requests_get_the_same_answers(host, options):
-    gala, stalls = Gala(host), Stalls(daemon=True)
+@pytest.mark.parametrize("protocol", [JSON, GRPC])
+def test_random_requests_get_the_same_answers(host, gala, options, protocol):
+    stalls = Stalls(daemon=True)
     stalls.start()
     for seed in range(options.seed, options.seed + options.seeds):
         for attempt in itertools.count():
             before = stalls.count
             try:
-                compare(host, gala, f"seed-{seed}-{attempt}", seed, options.requests)
+                compare(host, gala, protocol, f"{protocol.__name__.lower()}-{seed}-{attempt}", seed, options.requests)
                 break
             except (AssertionError, OSError):
                 time.sleep(0.5)
