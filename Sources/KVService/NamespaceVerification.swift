@@ -23,7 +23,7 @@ package struct NamespaceVerification {
     }
 
     private mutating func checkEmpty(_ range: KeyRange, _ snapshot: Snapshot) async throws {
-        try await snapshot.scanPages(range) { page in
+        try await snapshot.scanPages(range, limit: 1, valueBytes: 0) { page in
             guard let first = page.first else { return true }
             breaches.append("rows of the unknown namespace \(UInt64(bytes: first.key.dropFirst().prefix(8)))")
             return false

@@ -46,17 +46,22 @@ extension Transaction: EntrySource {}
 
 extension EntrySource {
     /// Passes the entries of a range to `body` a page at a time, until it returns false.
+    ///
+    /// - Parameter expected: The size of the first page, if `body` usually needs fewer entries than `limit`.
     func scanPages(
         _ range: KeyRange,
+        expecting expected: Int = .max,
         limit: Int = 1_000,
         valueBytes: Int? = nil,
         _ body: ([EntryPage.Entry]) async throws -> Bool
     ) async throws {
         var next: [UInt8]? = range.lower
+        var entries = min(expected, limit)
         while let from = next {
-            let page = try await scan(KeyRange(from, range.upper), ScanLimit(entries: limit, valueBytes: valueBytes))
+            let page = try await scan(KeyRange(from, range.upper), ScanLimit(entries: entries, valueBytes: valueBytes))
             guard try await body(page.entries) else { return }
             next = page.next
+            entries = limit
         }
     }
 

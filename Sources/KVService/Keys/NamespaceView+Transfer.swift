@@ -70,7 +70,7 @@ extension NamespaceView {
         let limit = ServiceLimits.transferKeys
         let past = try await keys.list(selection, at: timestamp, cursor: cursor, limit: limit)
         let pastShare = try reserve(past)
-        let present = try await keys.list(selection, cursor: cursor, limit: limit)
+        let present = try await keys.list(selection, cursor: cursor, limit: limit, keysOnly: true)
         let presentShare = try reserve(present)
         defer { withExtendedLifetime((pastShare, presentShare)) {} }
         let next = [past.next, present.next].compactMap { $0 }.min { KeyOrder.compare($0, $1) < 0 }
@@ -79,13 +79,30 @@ extension NamespaceView {
         }
         let (old, current) = (covered(past), covered(present))
         let before = Dictionary(uniqueKeysWithValues: old.map { ($0.key, $0.entry.content) })
-        let now = Dictionary(uniqueKeysWithValues: current.map { ($0.key, $0.entry.content) })
+        let unchanged = try await equalKeys(of: current, to: old, in: database.snapshot(at: present.at))
         let wanted: [Wanted] = Set((old + current).map(\.key)).sorted { KeyOrder.compare($0, $1) < 0 }
-            .filter { before[$0] != now[$0] }.map { ($0, before[$0]) }
+            .filter { !unchanged.contains($0) }.map { ($0, before[$0]) }
         let skipped = try await temporaryKeys(of: old, in: database.snapshot(at: past.at))
             .union(temporaryKeys(of: current, in: database.snapshot(at: present.at)))
         if isPreview { return (Self.transfers(wanted, skipped), next) }
         return (try await overwrite(current, readAt: present.at, with: wanted, skipping: skipped), next)
+    }
+
+    /// Returns the keys that still have their old content. It reads only those that were rewritten with the same size.
+    private func equalKeys(
+        of current: [EntryPage.Entry],
+        to old: [EntryPage.Entry],
+        in snapshot: Snapshot
+    ) async throws -> Set<[UInt8]> {
+        let now = Dictionary(uniqueKeysWithValues: current.map { ($0.key, $0.entry) })
+        let unwritten = Set(old.filter { now[$0.key]?.version == $0.entry.version }.map(\.key))
+        let similar = old.filter { !unwritten.contains($0.key) && now[$0.key]?.storedBytes == $0.entry.storedBytes }
+        if similar.isEmpty { return unwritten }
+        return try await keys.admitted(reading: similar.count) {
+            let entries = try await snapshot.get(similar.map { try scope.stored($0.key) })
+            let equal = zip(similar, entries).filter { $0.entry.content == $1.map(scope.plain)?.content }
+            return unwritten.union(equal.map(\.0.key))
+        }
     }
 
     /// Reads only the values that can equal those of a request, so it takes no more memory than the request itself.

@@ -56,7 +56,7 @@ extension NamespaceView {
         try await keys.admitted {
             let range = layout.range(.leases).clamped(from: last.map { layout.key(.leases, $0) + [1] }, upTo: nil)
             var leases: [Lease] = []
-            try await database.snapshot().scanPages(range) { page in
+            try await database.snapshot().scanPages(range, expecting: limit + 1) { page in
                 leases += try page.map { try Lease($0) }.filter { $0.prefix.starts(with: scope.prefix) }
                 return leases.count <= limit
             }

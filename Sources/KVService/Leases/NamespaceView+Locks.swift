@@ -107,7 +107,7 @@ extension NamespaceView {
             )
         var locks: [LockState] = []
         try await keys.admitted {
-            try await database.snapshot().scanPages(range) { page in
+            try await database.snapshot().scanPages(range, expecting: limit + 1) { page in
                 for request in page.map(LockRequest.init) {
                     guard let known = locks.last, known.holder.name == request.name else {
                         locks.append(LockState(holder: request, waiters: 0))
