@@ -89,6 +89,6 @@ struct Configuration: Equatable {
     var splitRequestsPerSecond = 2_000
     /// False if the node serves only the key-value service and the cluster's administration.
     var hasSite = true
-    /// Nil unless the node serves a subset of etcd's JSON gateway.
+    /// Nil unless the node serves etcd's clients.
     var etcd: GatewayOptions?
 }
