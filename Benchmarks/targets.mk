@@ -35,7 +35,7 @@ bench-http: bench-programs # benchmark puts and gets over HTTP, compared with et
 bench-namespaces: programs # benchmark keys, watches, locks and leases in a namespace, beside etcd through gRPC
 	Benchmarks/HTTP/namespaces.py $(OPTIONS)
 
-bench-gateway: programs # benchmark the etcd gateway beside etcd's own, with the same client
+bench-gateway: programs # benchmark the etcd gateway beside etcd, with etcd's Go client
 	Benchmarks/HTTP/etcd_gateway.py $(OPTIONS)
 
 bench-donations: bench-programs # benchmark donations over HTTP, compared with PostgreSQL if it is installed

@@ -1,26 +1,34 @@
 #!/usr/bin/env python3
-"""Measures Gala's etcd gateway beside etcd's own JSON gateway: ranges, puts, and the pause after a killed leader.
+"""Measures Gala's etcd gateway beside etcd 3.5, with etcd's Go client on both sides.
 
-Both get the same requests from the same clients: the program in kvload/ for the rates, and the writers of failover.py
-for the pause. Each system has three nodes, with its default timeouts and no login. The systems alternate, and the one
-that waits is idle. A range reads one of 10,000 keys, linearizably.
+  lists   a count, a paged list and a watch's replay of 10,000 keys, by one client
+  keys    ranges of one key, puts and Kubernetes' conditional updates: on one connection, which is etcd's best; on one
+          for each client; and through a follower
+  json    ranges and puts through the JSON gateways, with Go's HTTP client
+  pause   the longest time without an acknowledged write when the leader is killed
+
+Each system has three nodes, with its default timeouts and no login. The systems alternate, and the one that waits is
+idle. Reads are linearizable.
 
 Exit codes: 0, measured; 1, a request failed or a write was lost; 2, the measurement could not run.
 """
 
 import argparse
+import json
 import pathlib
+import signal
 import statistics
+import subprocess
 import sys
+import time
 from typing import Any
 
-import failover
 import namespaces
 import peers
 from clusters import untyped_donations, untyped_peers
 
 FIRST_PORT = 27_800
-untyped_failover: Any = failover
+PARTS = ("lists", "keys", "json", "pause")
 
 
 def gateway_port(node: int) -> int:
@@ -34,12 +42,10 @@ class Gala(namespaces.Gala):
 
 
 class Gateway:
-    """Gala's nodes, with etcd's requests and the gateways' ports."""
+    """Gala's nodes, with the gateways' ports."""
 
     def __init__(self, gala: Gala) -> None:
-        etcd = untyped_peers.Etcd()
         self.gala, self.port = gala, gateway_port
-        self.put, self.get, self.value = etcd.put, etcd.get, etcd.value
 
     def leader(self) -> int:
         return int(self.gala.partition_of(namespaces.NAMESPACE_KEYS)["leader"])
@@ -48,43 +54,79 @@ class Gateway:
         return getattr(self.gala, name)
 
 
-def compare_rates(systems: dict[str, Any], options: argparse.Namespace) -> bool:
-    """Returns whether a request has failed."""
-    measurement = namespaces.Measurement(options)
-    targets = [namespaces.Target(name, peer, ("-system=gateway",)) for name, peer in systems.items()]
-    for target in targets:
-        measurement.run(target, "fill", options.clients, 0)
-    for title, workload in (("range", "get"), ("put", "put")):
-        measurement.compare(title, targets, workload, options.clients, options.seconds)
-        followers = [target.through_follower() for target in targets]
-        measurement.compare(title, followers, workload, options.clients, options.seconds)
-    return measurement.has_failed
+class Comparison(namespaces.Measurement):
+    def __init__(self, options: argparse.Namespace, systems: dict[str, Any]) -> None:
+        super().__init__(options)
+        self.systems = systems
+
+    def targets(self, *flags: str, protocol: str = "etcd") -> list[namespaces.Target]:
+        return [namespaces.Target(name, peer, (f"-system={protocol}", *flags)) for name, peer in self.systems.items()]
+
+    def fill(self) -> None:
+        for target in self.targets("-shared"):
+            self.run(target, "fill", self.options.clients, 0)
+
+    def compare_lists(self) -> None:
+        # The replayed events then have previous values.
+        self.fill()
+        titles = {"count": "count", "list": "list in pages of 500", "replay": "replay with previous values"}
+        for workload, title in titles.items():
+            self.compare(f"{title}, 10,000 keys", self.targets(), workload, 1, self.options.seconds)
+
+    def compare_keys(self) -> None:
+        ways = {"one connection": ["-shared"], "many connections": [], "through a follower": ["-shared", "-node=1"]}
+        for workload, title in {"get": "range", "put": "put", "update": "conditional update"}.items():
+            for way, flags in ways.items():
+                targets = self.targets(*flags)
+                self.compare(f"{title}, {way}", targets, workload, self.options.clients, self.options.seconds)
+
+    def compare_json(self) -> None:
+        targets = self.targets(protocol="gateway")
+        for workload, title in {"get": "range", "put": "put"}.items():
+            self.compare(f"{title}, JSON", targets, workload, self.options.clients, self.options.seconds)
+
+    def compare_pause(self) -> None:
+        rounds = [[kill_leader(target) for target in self.targets()] for _ in range(self.options.kills)]
+        rows = []
+        for name, runs in zip(self.systems, zip(*rounds, strict=True), strict=False):
+            pauses, lost = [run["pause"] for run in runs], sum(run["lost"] for run in runs)
+            figures = [statistics.median(pauses), min(pauses), max(pauses), lost]
+            rows.append([name, *(f"{figure:,.0f}" for figure in figures)])
+            self.has_failed |= lost > 0
+        title = f"pause after {self.options.kills} killed leaders"
+        untyped_donations.table([title, "median ms", "least", "most", "lost writes"], rows, {title})
 
 
-def compare_pauses(systems: dict[str, Any], kills: int) -> bool:
-    """Returns whether a write was lost. The killed node leads all of Gala's partitions."""
-    timing = argparse.Namespace(timeout=0.05, before=1.0, after=3.0)
-    trials: dict[str, list[Any]] = {name: [] for name in systems}
-    for index in range(kills):
-        for name, peer in systems.items():
-            trials[name].append(untyped_failover.Trial(peer, "kill", 8, timing, index))
-    rows = []
-    for name, own in trials.items():
-        gaps = [trial.gap * 1000 for trial in own]
-        figures = [statistics.median(gaps), min(gaps), max(gaps), sum(trial.lost for trial in own)]
-        rows.append([name, *(f"{figure:,.0f}" for figure in figures)])
-    title = f"pause after {kills} killed leaders"
-    untyped_donations.table([title, "median ms", "least", "most", "lost writes"], rows, {title})
-    return any(trial.lost for own in trials.values() for trial in own)
+def kill_leader(target: namespaces.Target) -> Any:
+    """Returns the writers' figures. The killed node leads all of Gala's partitions."""
+    peer, victim = target.peer, target.peer.leader()
+    peer.gather(victim)
+    load = [f"-endpoints={target.endpoints()}", "-clients=8", "-duration=4s", "pause"]
+    # The client logs each failed write.
+    command = [str(namespaces.PROGRAM), *target.flags, *load]
+    with (
+        open(peer.directory / "writers.log", "w+") as log,
+        subprocess.Popen(command, stdout=subprocess.PIPE, stderr=log) as writers,
+    ):
+        time.sleep(1)
+        peer.signal(victim, signal.SIGKILL)
+        output, _ = writers.communicate()
+        if writers.returncode:
+            log.seek(0)
+            sys.exit(f"{target.label}: {log.read()[-1000:]}")
+    peer.start_node(victim)
+    peer.wait_until_ready()
+    return json.loads(output)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--binaries", default=str(peers.ROOT / ".build/release"), help="directory with the programs")
-    parser.add_argument("--clients", type=int, default=64, help="connections, each with one request at a time")
-    parser.add_argument("--rounds", type=int, default=5, help="runs of each system and workload")
-    parser.add_argument("--seconds", type=float, default=2, help="of a run")
-    parser.add_argument("--kills", type=int, default=5, help="leaders that are killed in each system")
+    parser.add_argument("--clients", type=int, default=64, help="concurrent requests")
+    parser.add_argument("--only", nargs="+", choices=PARTS, default=PARTS, help="the parts to run")
+    parser.add_argument("--rounds", type=int, default=3, help="runs of each system and workload")
+    parser.add_argument("--seconds", type=float, default=1.5, help="of a run")
+    parser.add_argument("--kills", type=int, default=3, help="leaders that are killed in each system")
     options = parser.parse_args()
     namespaces.build_generator()
     print(untyped_peers.describe_machine())
@@ -96,10 +138,13 @@ def main() -> None:
     ):
         gala.call("POST", "/v1/namespaces", {"name": "bench", "quotaBytes": 1 << 40, "keyMetadata": True}, gala.token)
         gala.await_calm()
-        systems = {"etcd": etcd, "Gala": Gateway(gala)}
-        has_failed = options.rounds > 0 and compare_rates(systems, options)
-        has_lost = options.kills > 0 and compare_pauses(systems, options.kills)
-    sys.exit(has_failed or has_lost)
+        comparison = Comparison(options, {"etcd": etcd, "Gala": Gateway(gala)})
+        comparison.fill()
+        for part in PARTS:
+            if part in options.only:
+                getattr(comparison, f"compare_{part}")()
+                sys.stdout.flush()
+    sys.exit(comparison.has_failed)
 
 
 if __name__ == "__main__":
