@@ -202,7 +202,10 @@ struct GarbageCollector {
 
     private mutating func remove(at iterator: any EngineIterator) {
         let key = iterator.key
-        removedBytes += key.count + iterator.withValue { $0.count }
+        let valueBytes = iterator.withValue { $0.count }
+        removedBytes += key.count + valueBytes
+        // Each 64 KiB count as a further row. Replicas must agree on that, and only those of level 6 have a timeline.
+        if facts.timeline != .off { budget -= valueBytes >> 16 }
         removed.append(key)
     }
 
@@ -226,6 +229,8 @@ struct GarbageCollector {
         let isCounter = if case .counter = current.kind { true } else { false }
         let isCovered = current.timestamp <= facts.safePoint && !isCounter
 
+        // Skipping a key reads its newest values too. They count as in `remove(at:)`.
+        let skippedBytes = isCovered || facts.timeline == .off ? 0 : history.withValue { $0.count }
         let first = isCovered ? range.lower : HistoryEntry.seekKey(range.lower, at: facts.safePoint)
         try advanceHistory(to: first)
         var kept: (key: [UInt8], isTombstone: Bool)?
@@ -234,7 +239,7 @@ struct GarbageCollector {
             hasHistory = try history.next()
         }
         guard try removeHistory(in: range) else { return false }
-        budget -= 1
+        budget -= 1 + (skippedBytes >> 16)
         if let kept, kept.isTombstone { removed.append(kept.key) }
         if isCovered, current.kind == .tombstone {
             removed.append(keys.current(key))

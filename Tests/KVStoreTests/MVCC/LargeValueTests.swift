@@ -62,6 +62,21 @@ import Testing
         expect(try restarted.checksum() == other.checksum())
     }
 
+    /// - Parameter safePoint: Before the deletes, so that all keys are skipped, or after them.
+    @Test(arguments: [15, 30] as [UInt64])
+    func garbageCollectionCountsBytesFromLevelSix(safePoint: UInt64) throws {
+        let (machine, engine) = try filled()
+        try machine.step(once(at: 20, Self.deletes))
+        func nextKey(_ timeline: Timeline) throws -> [UInt8]? {
+            var facts = machine.facts
+            (facts.safePoint, facts.timeline) = (Timestamp(safePoint), timeline)
+            var collector = try GarbageCollector(machine.keys, facts, in: engine, limit: 64)
+            return try collector.run(from: GarbageCollectionCursor(key: [], scope: .versions))?.key
+        }
+        expect(try nextKey(.off) == nil)
+        expect(try nextKey(.recording) == bytes("k14"))
+    }
+
     @Test func applyingStopsAtTheBudgetOfReplacedBytes() throws {
         let (machine, _) = try filled()
         expect(try machine.apply(entries(Self.singleDeletes), maxReplacedBytes: 2 << 20).count == 3)
