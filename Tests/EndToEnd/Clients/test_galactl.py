@@ -184,6 +184,11 @@ def test_a_watch_continues_after_a_killed_and_a_frozen_node(cluster, app):
     app.run(f"galactl watch --key b --cursor {cursor} --count 1", words="put b 1")
 
 
+def test_a_refusal_names_the_source_of_the_token(app):
+    app.run("galactl status", code=1, words="unset GALA_TOKEN")
+    app.run("galactl kv put a b --token wrong", code=1, words="from --token")
+
+
 def test_a_lock_passes_on_input_status_and_signals(app):
     app.run("echo hello | galactl lock job -- sh -c 'cat; exit 42'", code=42, words="hello")
     app.run("galactl lock job -- /nonexistent", code=127)

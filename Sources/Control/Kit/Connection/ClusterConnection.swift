@@ -20,6 +20,8 @@ struct ClusterConnection {
     private static let bodyBytesLimit = 256 << 20
 
     let endpoints: [String]
+    /// A sentence that says where the token came from, if the user has given one.
+    var tokenOrigin: String?
     private let token: OperatorToken
     private let timeout: TimeAmount
     private let client: HTTPClient
@@ -83,7 +85,7 @@ struct ClusterConnection {
                 continue
             }
             if response.status < 400 { return response }
-            let failure = Failure.failed("\(endpoint): \(Self.problem(response))")
+            let failure = Failure.failed("\(endpoint): \(Self.problem(response))\(advice(for: response.status))")
             guard response.status == 503 else { throw failure }
             last = failure
         }
@@ -138,6 +140,12 @@ struct ClusterConnection {
         )
         if let error = UnrecognizedResponse(response, path: path) { throw error }
         return response
+    }
+
+    /// Returns a line to append to an error, or nothing unless the token was refused.
+    func advice(for status: Int?) -> String {
+        guard status == 401 || status == 403, let tokenOrigin else { return "" }
+        return "\n" + tokenOrigin
     }
 
     /// Describes a transport error.

@@ -86,6 +86,12 @@ struct ConnectionOptions: ParsableArguments {
         return token
     }
 
+    private var givenTokenOrigin: String {
+        if token != nil { return "The token is from --token." }
+        if let tokenFile { return "The token is from \(tokenFile)." }
+        return "The token is from GALA_TOKEN. To use the operator's login instead, run: unset GALA_TOKEN"
+    }
+
     func authorityFile(_ credentials: Credentials? = Credentials.find()) -> String? {
         let known = credentials.flatMap { targetsOnlyEndpointsOf($0) ? $0.authority : nil }
         return (authority ?? ProcessInfo.processInfo.environment["GALA_AUTHORITY"] ?? known)?.nonEmpty
@@ -112,13 +118,14 @@ struct ConnectionOptions: ParsableArguments {
         if givenToken == nil, credentials == nil, let file = Credentials.hidden() {
             throw Failure.failed("no permission to read the token in \(file): use sudo or --token")
         }
-        let connection = ClusterConnection(
+        var connection = ClusterConnection(
             endpoints: try endpoints(credentials),
             token: givenToken ?? credentials?.token,
             credentials: credentials.flatMap { givenToken == nil && targetsOnlyEndpointsOf($0) ? $0 : nil },
             authorities: try authorities(credentials),
             timeoutSeconds: timeout ?? defaultTimeout
         )
+        if givenToken != nil { connection.tokenOrigin = givenTokenOrigin }
         do {
             let value = try await body(connection)
             await connection.close()

@@ -50,10 +50,11 @@ struct NamespaceOptions: ParsableArguments {
                     KeyValueClient(endpoints: cluster.endpoints, namespace: name, token: cluster, options: options)
                 )
             } catch let error as ClientError {
+                let key = error.key.map { " Key: \($0.shown)" } ?? ""
                 throw switch error.code {
                 case .unavailable where error.status == nil: Failure.unreachable(error.message)
                 case .invalidArgument: Failure.usage(error.message)
-                default: Failure.failed(error.description + (error.key.map { " Key: \($0.shown)" } ?? ""))
+                default: Failure.failed(error.description + key + cluster.advice(for: error.status))
                 }
             }
         }
