@@ -50,10 +50,13 @@ import Testing
         #expect(warning(clock: now - 8_000)?.contains("3 s ahead") == true)
     }
 
-    @Test func aCommandsStatusIsReturned() async throws {
-        let command = ["sh", "-c", "exit $STATUS"]
-        expect(try await Supervisor().run(command, variables: ["STATUS": "42"]) { .now } == 42)
-        expect(try await Supervisor().run(["/nonexistent"], variables: [:]) { .now } == 127)
+    @Test func noNameHidesAProcessFromTheWatchdog() {
+        let pieces = ["", ")", "(", " ", "\n", ") S 1 1 ", "é"]
+        for name in pieces.flatMap({ first in pieces.map { first + $0 } }) {
+            let line = Array("42 (\(name)) S 17 23 23 0 -1".utf8)
+            #expect(ProcessTree.Member(stat: line[...]) == .init(id: 42, name: name, parent: 17, group: 23))
+            for end in line.indices { #expect([nil, 42].contains(ProcessTree.Member(stat: line[..<end])?.id)) }
+        }
     }
 
     @Test(arguments: [

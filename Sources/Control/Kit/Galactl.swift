@@ -43,7 +43,9 @@ struct Galactl: AsyncParsableCommand {
     @MainActor
     static func main() async {
         do {
-            var command = try parseAsRoot(LeadingOptions.moved(ProcessArguments.current))
+            let arguments = ProcessArguments.current
+            if arguments.first == Watchdog.marker { return try Watchdog.main(Array(arguments.dropFirst())) }
+            var command = try parseAsRoot(LeadingOptions.moved(arguments))
             if var command = command as? any AsyncParsableCommand {
                 try await command.run()
             } else {

@@ -10,11 +10,12 @@ struct LockCommand: AsyncParsableCommand {
         usage: "galactl lock <name> [<options>] -- <command> ...",
         discussion: """
             Waits for the lock in order of arrival. The command gets GALA_LOCK_TOKEN, the fencing token, and \
-            GALA_LOCK_NAME and GALA_LOCK_LEASE. Signals are forwarded to its process group, and processes that it \
-            leaves in the group are killed before the lock is released.
+            GALA_LOCK_NAME and GALA_LOCK_LEASE. Signals are forwarded to its process group, and all processes that it \
+            leaves behind are killed before the lock is released.
 
-            If the lease cannot be renewed, the group gets SIGTERM after 80 % of the TTL and SIGKILL after 90 %, before \
-            anybody else can get the lock. It is also killed if galactl dies.
+            If the lease is not renewed, a watchdog sends the command and all its descendants SIGTERM after 80 % of the \
+            TTL and SIGKILL after 90 %, before anybody else can get the lock. It does so even while galactl is \
+            suspended, and kills them at once if galactl dies.
 
             Exit codes: the command's; 75 if --wait has passed; 76 if the lock was lost; 126 or 127 if the command \
             cannot be started.
@@ -57,33 +58,39 @@ struct LockCommand: AsyncParsableCommand {
                 for await _ in ready {}
                 return try await hold(client, supervisor)
             }
-            let handlers = supervisor.forwardSignals(beforeStart: work.cancel)
-            defer { withExtendedLifetime(handlers) {} }
+            defer { work.cancel() }
+            try supervisor.forwardSignals(beforeStart: work.cancel)
             begin.finish()
             do {
-                return try await work.value
+                let report = try await work.value
+                return report.missedDeadline ? reportLoss(report, reason: "A renewal came too late.") : report.status
             } catch is CancellationError {
                 return 128 + supervisor.interruption
             } catch let error as ClientError where error.code == .lockHeld {
                 printError("galactl: \(name) is held by another client")
                 return Self.notAcquired
             } catch let error as ClientError where error.code == .leaseLost {
-                printError("galactl: lost \(name), and stopped the command. \(error.message)")
-                return Self.lost
+                return reportLoss(supervisor.report, reason: error.message)
             }
         }
         Glibc.exit(status)
     }
 
-    private func hold(_ client: KeyValueClient, _ supervisor: Supervisor) async throws -> Int32 {
+    private func reportLoss(_ report: Watchdog.Report?, reason: String) -> Int32 {
+        let effect = report?.hasSurvivors == true ? "could not stop all of the command" : "stopped the command"
+        printError("galactl: lost \(name), and \(effect). \(reason)")
+        return Self.lost
+    }
+
+    private func hold(_ client: KeyValueClient, _ supervisor: Supervisor) async throws -> Watchdog.Report {
         let holder = ByteString(value ?? "\(ProcessInfo.processInfo.hostName):\(getpid())")
         return try await client.withLock(name, value: holder, ttlSeconds: ttl, timeout: wait.map { .seconds($0) }) {
             lock in
             let variables = [
                 "GALA_LOCK_NAME": lock.name, "GALA_LOCK_TOKEN": "\(lock.token)", "GALA_LOCK_LEASE": lock.lease.id,
             ]
-            return try await supervisor.run(command, variables: variables) {
-                lock.lease.validUntil + lock.lease.margin / 2
+            return try await supervisor.run(command, variables: variables, grace: lock.lease.margin / 2) {
+                lock.lease.validUntil
             }
         }
     }
