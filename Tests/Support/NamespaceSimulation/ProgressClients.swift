@@ -33,7 +33,9 @@ final class ProgressClients: Sendable {
         let writers = [connection.pick([4, 12]), 0, connection.pick([0, 1, 4])]
         try await concurrently(
             [expireKey]
-                + writers.indices.map { index in { @Sendable in try await self.abandonLease(index, writers: writers[index]) } }
+                + writers.indices.map { index in
+                    { @Sendable in try await self.abandonLease(index, writers: writers[index]) }
+                }
         )
         isOver.store(true, ordering: .relaxed)
         try await neighbours
