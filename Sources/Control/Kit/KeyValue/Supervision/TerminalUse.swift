@@ -1,3 +1,5 @@
+// The compiler attributes the structs of libc to whichever of these modules it loads first.
+import CoreFoundation
 import Glibc
 
 /// How a supervised command gets at the terminal, which only one process group may read at a time.

@@ -1,3 +1,5 @@
+// The compiler attributes the structs of libc to whichever of these modules it loads first.
+import CoreFoundation
 import Glibc
 
 /// One end of the socket between galactl and its watchdog. Both run the same executable, so a message is a value's bytes.
