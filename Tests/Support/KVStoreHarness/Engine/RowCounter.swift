@@ -5,27 +5,6 @@ final class RowCounter: @unchecked Sendable {
     var count = 0
 
     func counting(_ iterator: any EngineIterator) -> any EngineIterator { CountedIterator(iterator, self) }
-
-    func counting(_ snapshot: any EngineSnapshot) -> any EngineSnapshot { CountedSnapshot(snapshot, self) }
-}
-
-private final class CountedSnapshot: EngineSnapshot {
-    private let base: any EngineSnapshot
-    private let rows: RowCounter
-
-    init(_ base: any EngineSnapshot, _ rows: RowCounter) {
-        self.base = base
-        self.rows = rows
-    }
-
-    func withValue<R>(of key: [UInt8], _ body: (Span<UInt8>) -> R) throws(EngineError) -> R? {
-        rows.count += 1
-        return try base.withValue(of: key, body)
-    }
-
-    func iterator(over range: KeyRange?, caching: CacheUse) throws(EngineError) -> any EngineIterator {
-        rows.counting(try base.iterator(over: range, caching: caching))
-    }
 }
 
 private final class CountedIterator: EngineIterator {

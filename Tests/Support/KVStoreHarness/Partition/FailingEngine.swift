@@ -44,22 +44,51 @@ final class FailingEngine: Engine, @unchecked Sendable {
 
     func persistedValue(of key: [UInt8]) throws(EngineError) -> [UInt8]? { try engine.persistedValue(of: key) }
     func flush() throws(EngineError) { try engine.flush() }
-    func snapshot() throws(EngineError) -> any EngineSnapshot { rows.counting(try engine.snapshot()) }
+    func snapshot() throws(EngineError) -> any EngineSnapshot { FailingSnapshot(try engine.snapshot(), of: self) }
     func checkpoint(into directory: String) throws(EngineError) { try engine.checkpoint(into: directory) }
     func fileBytes(in range: KeyRange) -> Int { fileBytes }
     func reclaim(_ range: KeyRange) { reclaimed.append(range) }
     func close() throws(EngineError) { try engine.close() }
 
     func withValue<R>(of key: [UInt8], _ body: (Span<UInt8>) -> R) throws(EngineError) -> R? {
-        try checkReading { $0.contains(key) }
-        rows.count += 1
+        try willRead(key)
         return try engine.withValue(of: key, body)
     }
 
     func iterator(over range: KeyRange?, caching: CacheUse) throws(EngineError) -> any EngineIterator {
-        try checkReading { place in
-            range.map { $0.contains(place.lower) || place.contains($0.lower) } ?? true
-        }
+        try willScan(range)
         return rows.counting(try engine.iterator(over: range, caching: caching))
+    }
+
+    fileprivate func willRead(_ key: [UInt8]) throws(EngineError) {
+        try checkReading { $0.contains(key) }
+        rows.count += 1
+    }
+
+    fileprivate func willScan(_ range: KeyRange?) throws(EngineError) {
+        try checkReading { damaged in
+            range.map { $0.contains(damaged.lower) || damaged.contains($0.lower) } ?? true
+        }
+    }
+}
+
+/// Has the damage of its engine, whose files it reads.
+private final class FailingSnapshot: EngineSnapshot {
+    private let base: any EngineSnapshot
+    private let engine: FailingEngine
+
+    init(_ base: any EngineSnapshot, of engine: FailingEngine) {
+        self.base = base
+        self.engine = engine
+    }
+
+    func withValue<R>(of key: [UInt8], _ body: (Span<UInt8>) -> R) throws(EngineError) -> R? {
+        try engine.willRead(key)
+        return try base.withValue(of: key, body)
+    }
+
+    func iterator(over range: KeyRange?, caching: CacheUse) throws(EngineError) -> any EngineIterator {
+        try engine.willScan(range)
+        return engine.rows.counting(try base.iterator(over: range, caching: caching))
     }
 }
