@@ -16,6 +16,9 @@ extension Server {
             var options = try configuration.node
             options.loop.membership?.isCopy = holdsEffects
             node = try await Node.start(options, logger: logger)
+        } catch let error as NodeStartFailure where error.isDiskFull {
+            let text = "the disk of \(configuration.dataDirectory) is full: free some space, and start again"
+            throw StartFailure(text, code: error.exitCode)
         } catch let error as NodeStartFailure {
             throw StartFailure("\(error)", code: error.exitCode)
         }
@@ -147,6 +150,15 @@ extension NodeStartFailure {
         switch self {
         case .configuration, .store(.logMissing): Node.refusedCode
         default: isOutdated ? Node.outdatedCode : 1
+        }
+    }
+
+    fileprivate var isDiskFull: Bool {
+        guard case .store(let error) = self else { return false }
+        switch error {
+        case .disk(.noSpace), .log(.noSpace), .log(.disk(.noSpace)), .engine(.noSpace): return true
+        case .store(.log(.noSpace)), .store(.log(.disk(.noSpace))), .store(.engine(.noSpace)): return true
+        default: return false
         }
     }
 }

@@ -14,19 +14,12 @@ AMPLE_MEBIBYTES = 4096
 LEVELS = ("ample", "low", "tight", "reserve", "collecting", "spent", "full")
 
 
-@pytest.fixture(scope="module")
-def cluster(host):
-    cluster = configure_three(host)
+@pytest.fixture
+def cluster(own_host):
+    cluster = configure_three(own_host)
     if not all(mount_tmpfs(node, AMPLE_MEBIBYTES) for node in cluster):
         pytest.skip("mounting a tmpfs needs root")
     return cluster.bootstrap()
-
-
-@pytest.fixture(autouse=True)
-def space_afterwards(cluster):
-    yield
-    reach("ample", AMPLE_MEBIBYTES, *cluster)
-    await_health(cluster)
 
 
 def leave_free(node, size):
@@ -73,6 +66,7 @@ def test_one_filling_disk_is_named_and_stops_nothing(cluster):
     assert applied(node) == before < goal
     reach("ample", AMPLE_MEBIBYTES, node)
     wait_for(lambda: applied(node) >= goal, "the node to catch up")
+    await_health(cluster)
 
 
 def test_a_majority_refuses_new_data_and_keeps_its_promises(cluster):
@@ -108,6 +102,6 @@ def test_a_node_that_cannot_start_names_its_disk(cluster):
     leave_free(node, 0)
     node.launch()
     node.retire()
-    node.expect_exit(1, "the disk of the data directory is full")
+    node.expect_exit(1, "data is full: free some space")
     leave_free(node, AMPLE_MEBIBYTES * MEBIBYTE)
     node.start()
