@@ -29,6 +29,9 @@ MALFORMED = [b"\x0a\x05a", b"\x80", b"\x0a" + b"\xff" * 11, b"\x0f", b"\0\0"]
 
 
 class JSON:
+    # Debian builds etcd 3.5 with a later JSON library, whose parser and errors differ from what Gala has released.
+    peer = "3.4"
+
     def __init__(self, url, token=None):
         self.url, self.connection = url, connect(url)
         self.headers = {"Authorization": token} if token else {}
@@ -68,6 +71,8 @@ def decode(stem, data):
 
 
 class GRPC:
+    peer = "3.5"
+
     def __init__(self, url, token=None):
         self.channel = grpc.insecure_channel(url.removeprefix("http://"), [("grpc.enable_http_proxy", 0)])
         self.metadata = [("token", token)] if token else []

@@ -24,7 +24,7 @@ def path_with_etcdctl(host):
 class Etcd:
     """One new etcd server."""
 
-    def __init__(self, host):
+    def __init__(self, host, version="3.5"):
         self.host, self.port = host, reserve_port()
         self.url, peer = f"http://127.0.0.1:{self.port}", f"http://127.0.0.1:{reserve_port()}"
         options = {
@@ -38,7 +38,7 @@ class Etcd:
             "heartbeat-interval": 20,
             "election-timeout": 100,
         }
-        command = [tools.etcd() / "etcd", *(f"--{name}={value}" for name, value in options.items())]
+        command = [tools.etcd(version) / "etcd", *(f"--{name}={value}" for name, value in options.items())]
         self.process = host.serve(f"etcd-{self.port}", command, self.port)
         wait_for(lambda: request("GET", f"{self.url}/health").status == 200, "etcd is healthy")
 

@@ -55,7 +55,11 @@ class Side:
             return sorted(items, key=str) if name in ("keys", "leases") else items
         if isinstance(value, dict):
             if name == "header":
-                return {"members": sorted(value), "revision": self.normalized(value.get("revision"), "revision")}
+                revision = value.get("revision")
+                # In both systems, a step before a transaction's first write reports the commit's revision minus one.
+                if value == {"revision": str(self.revisions[-1] - 1)}:
+                    revision = str(self.revisions[-2])
+                return {"members": sorted(value), "revision": self.normalized(revision, "revision")}
             if "grantedTTL" in value:
                 value = value | {"TTL": 0 < int(value["TTL"]) <= int(value["grantedTTL"])}
             return {name: self.normalized(member, name) for name, member in value.items()}
@@ -151,7 +155,7 @@ class Run:
 
 
 def compare(host, gala, protocol, name, seed, requests):
-    etcd = Etcd(host)
+    etcd = Etcd(host, protocol.peer)
     namespace, secret = gala.create(name)
     run = Run(seed, Side([protocol(etcd.url)]), Side([protocol(url, secret) for url in gala.urls.values()]))
     run.watch({"create_request": EVERYTHING | {"prev_kv": True}})

@@ -81,9 +81,10 @@ def debian(name, suite, packages):
 
 
 @functools.cache
-def etcd():
-    """Returns the folder with etcd and etcdctl 3.5. Debian 13's programs also run on Debian 12."""
-    return debian("etcd", DEBIAN_13, ["etcd-server", "etcd-client"]) / "usr/bin"
+def etcd(version="3.5"):
+    """Returns the folder with etcd and etcdctl. Debian 13's programs also run on Debian 12."""
+    suite = {"3.4": DEBIAN_12, "3.5": DEBIAN_13}[version]
+    return debian("etcd", suite, ["etcd-server", "etcd-client"]) / "usr/bin"
 
 
 @functools.cache
