@@ -106,7 +106,9 @@ struct LeaseRemoval {
     // MARK: Steps
 
     private func close(_ leases: [Lease], if condition: (Lease) -> TransactionDraft.Condition) async throws -> [Lease] {
-        let committed = try await database.transact(patience: Self.timeout) { transaction in
+        let isRevocation = leases.allSatisfy { condition($0) == .exists }
+        let committed = try await database.transact(patience: isRevocation ? .seconds(5) : Self.timeout) {
+            transaction in
             for lease in leases {
                 transaction.check(layout.key(of: lease), condition(lease))
                 transaction.delete(layout.key(of: lease))
@@ -130,7 +132,9 @@ struct LeaseRemoval {
             costing: Attachment.batchBytes,
             \.valueBytes
         )
-        outcome.timestamp = try await database.transact(patience: Self.timeout) { transaction in
+        // Only without closing does this commit decide an expiry.
+        outcome.timestamp = try await database.transact(patience: canClose ? .seconds(5) : Self.timeout) {
+            transaction in
             for candidate in batch {
                 let (lease, counter) = (candidate.lease, layout.key(.attachmentCounts, candidate.lease.id))
                 transaction.check(layout.key(of: lease), .hasVersion(lease.version))
