@@ -148,6 +148,7 @@ struct WorldOptions {
     mutating func makeHealthy() {
         (isStable, faultDuration, upgrade, repartitioning) = (true, .zero, nil, nil)
         (nodes, clients) = (3, 0)
+        transactions?.coordinatorDeathPercent = 0
         transactions?.partitions = 2
         let defaults = StoreLoopOptions()
         (loop.store, loop.transactions) = (defaults.store, defaults.transactions)
