@@ -1,6 +1,7 @@
 import ArgumentParser
 import FoundationEssentials
 import GalaClient
+import Glibc
 
 /// JSON lines: a header, a line for each key, and a trailer with their number, by which a truncated file is detected.
 struct ExportFile {
@@ -25,7 +26,7 @@ struct ExportFile {
 
     /// Checks the whole file.
     init(_ data: Data) throws {
-        let (all, decoder) = (data.split(separator: UInt8(ascii: "\n")), JSONDecoder())
+        let (all, decoder) = (Self.nonEmptyLines(of: data), JSONDecoder())
         guard let header = try? decoder.decode(Header.self, from: all.first ?? Data()),
             header.format == Header(namespace: "", at: header.at).format
         else { throw Failure.failed("the file is not from galactl kv export of this release; nothing was imported") }
@@ -39,6 +40,20 @@ struct ExportFile {
         }
     }
 
+    /// This module is not optimized, so a generic loop over each byte would take minutes for a large file.
+    private static func nonEmptyLines(of data: Data) -> [Data] {
+        data.withUnsafeBytes { (bytes: UnsafeRawBufferPointer) in
+            var (lines, start) = ([Data](), 0)
+            while start < bytes.count, let base = bytes.baseAddress {
+                let newline = memchr(base + start, Int32(UInt8(ascii: "\n")), bytes.count - start)
+                let end = newline.map { UnsafeRawPointer($0) - base } ?? bytes.count
+                if end > start { lines.append(data[(data.startIndex + start)..<(data.startIndex + end)]) }
+                start = end + 1
+            }
+            return lines
+        }
+    }
+
     func forEachBatch(_ send: (_ body: [UInt8], _ keys: Int) async throws -> Void) async throws {
         var rest = lines
         while !rest.isEmpty {
@@ -48,7 +63,12 @@ struct ExportFile {
                 return bytes <= Self.batchBytes
             }
             let batch = rest.prefix(max(1, fitting.count))
-            try await send(Array(#"{"items":["#.utf8) + batch.joined(separator: ",".utf8) + "]}".utf8, batch.count)
+            var body = Array(#"{"items":["#.utf8)
+            for index in batch.indices {
+                if index > batch.startIndex { body.append(UInt8(ascii: ",")) }
+                body += [UInt8](batch[index])
+            }
+            try await send(body + "]}".utf8, batch.count)
             rest = rest.dropFirst(batch.count)
         }
     }
