@@ -20,11 +20,10 @@ FILES = [
     *(f"integration/v3_{name}_test.go" for name in "barrier double_barrier election lock queue stm".split()),
 ]
 CONTROLS_THE_SERVER = r"\.Members\[.*\]\.(?!DropConnections)|Learner|QuotaBackendBytes|MaxRequestBytes|v3rpc\.|NotifyInterval"
-TESTS = 112
+TESTS = 109
 # They expect the revisions 1, 2, 3 and so on.
 COUNT_REVISIONS = {
     "TestKVCompact", "TestKVCompactError", "TestKVDelete", "TestKVRange", "TestMirrorSync", "TestNamespaceWatch",
-    "TestWatchCompactRevision",
 }  # fmt: skip
 
 
@@ -54,7 +53,7 @@ class Suite:
             (folder / original.name).write_text(adapted(original.read_text()))
         self.host, self.program = host, folder / "tests"
         tools.go("test", "-c", "-vet=off", "-o", self.program, directory=folder)
-        self.names = host.run([self.program, "-test.list=."]).stdout.split()
+        self.names = host.run([self.program, "-test.list=^Test"]).stdout.split()
         # Each of its cases needs a new server.
         self.names.remove("TestWatchRequestProgress")
         assert len(self.names) == TESTS
