@@ -4,8 +4,6 @@ package enum ServiceLimits {
     package static let namespaceNameBytes = 1...63
     package static let quotaBytes: ClosedRange<Int64> = 1_024...(1 << 50)
     package static let defaultQuotaBytes: Int64 = 1 << 30
-    /// As in etcd.
-    package static let defaultQuotaBytesWithMetadata: Int64 = 2 << 30
     /// In a namespace with key metadata. It is the size of etcd's largest request.
     package static let largeValueBytes = 3 << 19
     /// Of an API key.

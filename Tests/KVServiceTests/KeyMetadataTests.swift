@@ -70,7 +70,7 @@ import Testing
 
     @Test func theDefaultsAllowTheLeasesOfKubernetesEvents() async throws {
         let world = World(ModelBackend())
-        expect(try await world.service.create("shop", hasKeyMetadata: true).quotaBytes == 2 << 30)
+        expect(try await world.service.create("shop", hasKeyMetadata: true).quotaBytes == 1 << 30)
         expect(try await world.shop.grantLease(ttlSeconds: 3_660).ttlSeconds == 3_660)
         expect(try await world.service.create("plain").maxLeaseSeconds == 3_600)
     }

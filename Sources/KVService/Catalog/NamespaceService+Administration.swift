@@ -24,10 +24,8 @@ extension NamespaceService {
         guard !catalog.namespaces.contains(where: { $0.name == name }) else { throw exists }
         // No node may still direct the name to the deleted namespace when the new one exists.
         if catalog.deleted.contains(where: { $0.name == name }) { try await sleep(Self.maxStaleness * 9 / 8) }
-        let (defaultQuota, defaultLease) =
-            hasKeyMetadata
-            ? (ServiceLimits.defaultQuotaBytesWithMetadata, ServiceLimits.defaultMaxLeaseSecondsWithMetadata)
-            : (ServiceLimits.defaultQuotaBytes, ServiceLimits.defaultMaxLeaseSeconds)
+        let defaultLease =
+            hasKeyMetadata ? ServiceLimits.defaultMaxLeaseSecondsWithMetadata : ServiceLimits.defaultMaxLeaseSeconds
         let created = try await database.transact { [epoch = catalog.epoch] transaction in
             let others = try await transaction.entries(in: Catalog.range(.namespaces))
             guard !others.contains(where: { $0.key == Catalog.key(of: name) }) else { throw exists }
@@ -37,7 +35,7 @@ extension NamespaceService {
             let namespace = Namespace(
                 id: NamespaceID(try await transaction.startTimestamp().rawValue),
                 name: name,
-                quotaBytes: quotaBytes ?? defaultQuota,
+                quotaBytes: quotaBytes ?? ServiceLimits.defaultQuotaBytes,
                 maxLeaseSeconds: maxLeaseSeconds ?? defaultLease,
                 hasKeyMetadata: hasKeyMetadata,
                 resumedEpoch: epoch,

@@ -133,11 +133,7 @@ package struct NamespaceRoutes: CoreRouteGroup {
 
     private static func limits(_ body: inout Body) -> Limits {
         (
-            body.optional(
-                "quotaBytes",
-                .integer(ServiceLimits.quotaBytes),
-                "Including history. At first 1 GiB, or 2 GiB with keyMetadata."
-            ),
+            body.optional("quotaBytes", .integer(ServiceLimits.quotaBytes), "Including history. At first 1 GiB."),
             body.optional(
                 "maxLeaseSeconds",
                 .integer(ServiceLimits.leaseSeconds),

@@ -44,12 +44,7 @@ struct NamespaceCommands: AsyncParsableCommand {
     )
 
     struct Limits: ParsableArguments {
-        @Option(
-            help: ArgumentHelp(
-                "The quota, which includes history. At first 1 GiB, or 2 GiB with key metadata.",
-                valueName: "bytes"
-            )
-        )
+        @Option(help: ArgumentHelp("The quota, which includes history. At first 1 GiB.", valueName: "bytes"))
         var quotaBytes: Int64?
         @Option(
             help: ArgumentHelp(
