@@ -19,7 +19,7 @@ FILES = [
     *(f"clientv3/integration/{name}_test.go" for name in "kv lease leasing logger mirror namespace txn watch".split()),
     *(f"integration/v3_{name}_test.go" for name in "barrier double_barrier election lock queue stm".split()),
 ]
-CONTROLS_THE_SERVER = r"\.Members\[.*\]\.(?!DropConnections)|Learner|QuotaBackendBytes|MaxRequestBytes|v3rpc\.|NotifyInterval"
+SERVER_CONTROL = r"\.Members\[.*\]\.(?!DropConnections)|Learner|QuotaBackend|MaxRequestBytes|v3rpc\.|NotifyInterval"
 TESTS = 109
 # They expect the revisions 1, 2, 3 and so on.
 COUNT_REVISIONS = {
@@ -37,7 +37,7 @@ def without(pattern, source):
 
 def adapted(source):
     """Returns a file of tests that compiles beside clientv3/cluster.go."""
-    source = without(CONTROLS_THE_SERVER, re.sub(r"\b(integration|embed)\.(?=[A-Z])", "", source))
+    source = without(SERVER_CONTROL, re.sub(r"\b(integration|embed)\.(?=[A-Z])", "", source))
     for line in re.finditer(r'^\t(?:(\w+) )?"(?:\S+/)?(\w+)"\n', source, re.MULTILINE):
         package = line[1] or {"recipes": "recipe"}.get(line[2], line[2])
         if not re.search(rf"\b{package}\.[A-Z]", source):
