@@ -35,7 +35,7 @@ struct HistoryChecker {
         var final: [[UInt8]: StoredEntry.Content] = [:]
         for key in world.scenarioMetadata.keys {
             let contents = world.contents(FixedRouting.site(of: key), isDeposed: false)
-            guard case .entries(let entries) = contents.read([key], at: nil) else {
+            guard case .entries(let entries) = contents.read([key], at: nil, valueBytes: nil) else {
                 violation = "\(key.text) cannot be read"
                 break
             }
@@ -206,7 +206,7 @@ struct HistoryChecker {
     ) -> String? {
         for key in world.scenarioMetadata.keys {
             let contents = world.contents(FixedRouting.site(of: key), isDeposed: false)
-            switch contents.read([key], at: timestamp) {
+            switch contents.read([key], at: timestamp, valueBytes: nil) {
             case .entries(let entries):
                 let content = entries.first.flatMap { $0?.content }
                 if content != expected[key] { return "\(key.text) is another in the snapshot at \(timestamp)" }

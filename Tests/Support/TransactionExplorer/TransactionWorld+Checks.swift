@@ -13,7 +13,7 @@ extension TransactionWorld {
             let floor = scenarioMetadata.floors[key]
             let ceiling = scenarioMetadata.ceilings[key]
             for rawValue in 4...lastTimestamp.rawValue {
-                guard case .entries(let entries) = contents.read([key], at: Timestamp(rawValue)),
+                guard case .entries(let entries) = contents.read([key], at: Timestamp(rawValue), valueBytes: nil),
                     case .counter(let value)?? = entries.first.map({ $0?.content })
                 else { continue }
                 if let floor, value < floor { return "\(key.text) is \(value) at \(rawValue), below \(floor)" }
