@@ -8,6 +8,7 @@ extension Gateway {
         try Step.range(request).validate()
         let view = try await open(call, for: [.read]).view
         return try await view.read(at: request.revision) { source, revision in
+            guard let snapshot = source.snapshot else { preconditionFailure("a read must have a snapshot") }
             var reader = RangeReader(request: request, source: source, holding: Holding(view))
             reader.counts = counts.list(request.span, in: view, at: request.revision ?? revision)
             if case .protobuf = body { reader.mayStream = true }
@@ -15,7 +16,7 @@ extension Gateway {
             return Reply(
                 answer: found.answer(after: header(revision)),
                 memory: reader.holding.memory,
-                remainder: found.unread.map { RangeRemainder(request, $0, in: view, at: request.revision ?? revision) }
+                remainder: found.unread.map { RangeRemainder(request, $0, in: view, at: snapshot) }
             )
         }
     }

@@ -4,16 +4,16 @@ internal import NIOCore
 
 /// The keys of a large response that are read only as the client takes them.
 ///
-/// A message begins with its length, so they were measured before, at the same revision. Its fields may come in any
+/// A message begins with its length, so they were measured before, in the same snapshot. Its fields may come in any
 /// order, so they follow all others.
 struct RangeRemainder: Sendable {
     private let content: RecordSource.Content
     private let unread: RangeResult.Unread
     private let view: NamespaceView
-    private let revision: Timestamp
+    private let snapshot: Snapshot
 
-    init(_ request: RangeRequest, _ unread: RangeResult.Unread, in view: NamespaceView, at revision: Timestamp) {
-        (content, self.unread, self.view, self.revision) = (request.content, unread, view, revision)
+    init(_ request: RangeRequest, _ unread: RangeResult.Unread, in view: NamespaceView, at snapshot: Snapshot) {
+        (content, self.unread, self.view, self.snapshot) = (request.content, unread, view, snapshot)
     }
 
     var sizeBytes: Int { unread.sizeBytes }
@@ -22,7 +22,7 @@ struct RangeRemainder: Sendable {
         var left = unread
         while left.keys > 0 {
             let (page, memory) = try await retryingDuringOutage {
-                try await view.read(at: revision) { source, _ in
+                try await view.continueReading(snapshot) { source in
                     let page = try await source.page(left.selection, content, limit: left.keys)
                     return (page, try view.shares.reserve(bytes: 2 * Holding.size(of: page.records)))
                 }

@@ -23,6 +23,9 @@ package struct RecordSource {
     /// Called with the number of keys of each page or count.
     var didScan: (Int) -> Void = { _ in }
 
+    /// Nil in a transaction.
+    package var snapshot: Snapshot? { source as? Snapshot }
+
     package func get(_ key: [UInt8], _ content: Content) async throws -> KeyRecord? {
         let row = try scope.stored(key)
         let entry =
@@ -86,5 +89,13 @@ extension NamespaceView {
             let snapshot = if let past { try await self.snapshot(atRevision: past, present) } else { present.snapshot }
             return try await body(RecordSource(scope: scope, source: snapshot), present.revision)
         }
+    }
+
+    /// Continues a ``read(at:_:)``. A compaction in between does not end it, because the store still retains the snapshot.
+    package func continueReading<Value>(
+        _ snapshot: Snapshot,
+        _ body: (RecordSource) async throws -> Value
+    ) async throws -> Value {
+        try await read(at: nil) { _, _ in try await body(RecordSource(scope: scope, source: snapshot)) }
     }
 }

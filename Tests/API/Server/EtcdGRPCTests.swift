@@ -92,7 +92,8 @@ import Testing
                     }
                     let range = client.start("KV/Range", .key("k", "l").with(3, "limit", integer: 13))
                     try await client.awaitFirstBytes(on: range)
-                    try await client.call("KV/DeleteRange", .key("k20", "l"))
+                    let deletion = try await client.call("KV/DeleteRange", .key("k20", "l"))
+                    try await client.call("KV/Compact", Answer().with(1, "revision", integer: deletion.revision))
                     expect(try await gateway.service.open("etcd").load.heldBytes < Holding.maxBytes)
                     client.write(.windowUpdate(windowSizeIncrement: 1 << 30), on: range)
                     let found = try await client.next(on: range)
