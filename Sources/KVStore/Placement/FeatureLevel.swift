@@ -13,7 +13,7 @@
 /// | 3 | hosted checkout, reconciliation, debts, confirmed addresses, second factors, moderation, erasure |
 /// | 4 | primary commits, declared tables, donor records, receipts, books, dinners, the continuous backup |
 /// | 5 | namespaces, API keys, feeds of every write, reverse scans |
-/// | 6 | not yet released: see docs/internals/feature-levels.md |
+/// | 6 | reads without values, the index by time, counted puts, closed leases, large values |
 ///
 /// Levels 1 to 5 are released, so their formats are fixed. A new format belongs to level 6.
 public struct FeatureLevel: Hashable, Comparable, Sendable, ExpressibleByIntegerLiteral, CustomStringConvertible {
