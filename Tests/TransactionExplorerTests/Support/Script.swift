@@ -57,7 +57,9 @@ struct Script {
     /// The stored value of a key, ignoring latches and intents.
     func stored(_ key: String, at timestamp: Timestamp? = nil) -> String? {
         let contents = world.contents(FixedRouting.site(of: Array(key.utf8)), isDeposed: false)
-        guard case .entries(let entries) = contents.read([Array(key.utf8)], at: timestamp) else { return "unreadable" }
+        guard case .entries(let entries) = contents.read([Array(key.utf8)], at: timestamp, valueBytes: nil) else {
+            return "unreadable"
+        }
         return entries.first.flatMap { $0.map { Self.text($0.content) } }
     }
 
