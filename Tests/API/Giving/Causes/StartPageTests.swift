@@ -16,8 +16,11 @@ import Testing
             try await world.ownSite()
             let second = #"{"name": "Boats", "currency": "USD", "organizationId": "\#(world.organization)"}"#
             let boats = try await world.create("/v1/events", second)
-            let (owner, visitor) = (try await world.browser(world.owner), Browser(world.client.client))
+            let (owner, visitor) = (Browser(world.client.client), Browser(world.client.client))
             let editor = "/organizations/\(world.organization)/home-page"
+            // A plain sign-in ends on the start page, which would then be cached for a second.
+            let login = ["username": world.owner.username, "password": world.owner.password]
+            _ = try await owner.send(owner.open("/sign-in?next=\(editor)").form(), login)
             let long = try await owner.send(owner.open(editor).form(), ["headline": String(repeating: "a", count: 81)])
             #expect(long.status == 422)
             let typed = ["headline": "Dry <homes>", "text": "We mend roofs.", "cause": boats]
