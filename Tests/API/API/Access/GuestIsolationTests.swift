@@ -212,9 +212,7 @@ import Testing
             let typed = ["name": "Mallory", "email": GuestScene.address, "places1": "1", "code": "WRONG"]
             let page = try await browser.send(browser.open("/events/\(scene.event)").form(), typed)
             #expect(page.status == 422)
-            // The short ids of tests can occur inside the form's random tokens.
-            let words: [String] = page.html.split { !$0.isLetter && !$0.isNumber }.map { String($0) }
-            #expect(!words.contains(held))
+            #expect(!page.html.contains(held))
             #expect(!page.text.contains("held for you"))
         }
     }
