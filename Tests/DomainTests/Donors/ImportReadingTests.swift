@@ -66,6 +66,26 @@ import Testing
         expect(try await Self.read(bytes) == ["\(name) - 500 2025-03-04"])
     }
 
+    @Test(arguments: [("Zoë Roy", "5,00 ¤", "Zoë Roy"), ("Ana Leb½uf", "5", "Ana Lebœuf"), ("Ana ¦ik", "¤5", "Ana Šik")])
+    func latin9IsRecognized(latin1Name: String, amount: String, name: String) async throws {
+        let bytes = "Name;Amount;Date\n\(latin1Name);\(amount);2025-03-04\n".unicodeScalars.map { UInt8($0.value) }
+        expect(try await Self.read(bytes) == ["\(name) - 500 2025-03-04"])
+    }
+
+    @Test(arguments: [
+        "Buchungstag;Valuta;Name;Betrag\n14.03.2025;15.03.2025;Ada;5,00",
+        "Buchungstag;Valuta;Name;Betrag\n14.03.2025;15.03.;Ada;5,00",
+        "Date;Value;Name;Credit\n14.03.2025;15.03.2025;Ada;5,00",
+        "Day;Booking date;Name;Amount\nFriday;14.03.2025;Ada;5,00",
+    ])
+    func aGuessThatTheValuesContradictIsCorrected(file: String) async throws {
+        expect(try await Self.read(file.utf8) == ["Ada - 500 2025-03-14"])
+    }
+
+    @Test(arguments: ["USD", "840", "$"]) func anotherCurrencyUnderValutaIsAnError(currency: String) async throws {
+        expect(try await Self.read("Datum;Valuta;Naam;Bedrag\n14.03.2025;\(currency);Ada;5".utf8) == ["line 2"])
+    }
+
     private static func changed(_ pairs: KeyValuePairs<String, String>) -> String {
         pairs.reduce(sample) { $0.replacing($1.key, with: $1.value) }
     }

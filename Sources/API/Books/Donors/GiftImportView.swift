@@ -123,7 +123,12 @@ struct GiftImportView: Sendable {
         }
         let encoding = upload.layout?.encoding
         encodings = (encoding == nil ? [] : LegacyEncoding.allCases).map {
-            let text = $0 == .western ? "Western European (è, ñ, ø)" : "Central European (č, ł, ř)"
+            let text =
+                switch $0 {
+                case .western: "Western European (è, ñ, ø)"
+                case .centralEuropean: "Central European (č, ł, ř)"
+                case .latin9: "Latin-9 (€, œ)"
+                }
             return DonorsOption(value: $0.name, text: text, isChosen: $0 == encoding)
         }
         booked = DonorsText.count(upload.booked, "gift")

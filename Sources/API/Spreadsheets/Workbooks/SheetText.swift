@@ -39,6 +39,7 @@ struct SheetText {
     private var column = 0
     private var attributes: [String: String] = [:]
     private var text = CellText()
+    private var merged = MergedCells()
     private(set) var width = 0
 
     init(_ tables: Workbook.Tables, limitBytes: Int) {
@@ -56,13 +57,18 @@ struct SheetText {
             (column, commas) = (0, 0)
         case .end("row"): rows.append((bytes.count, commas))
         case .start("c", let attributes):
-            let letters = attributes["r"]?.utf8.prefix(3).prefix { (65...90).contains($0) }
-            let number = letters?.reduce(0) { 26 * $0 + Int($1) - 64 } ?? column + 1
+            let number = attributes["r"].map(Self.column(of:)) ?? column + 1
             guard number > column else { throw DomainError.unreadableWorkbook }
             (column, self.attributes) = (number, attributes)
         case .end("c"): try write(value())
+        case .start("mergeCell", let attributes): try merged.add(attributes["ref"] ?? "")
         default: break
         }
+    }
+
+    /// Returns 2 for `B7`, and 0 for a reference without letters.
+    static func column(of reference: String) -> Int {
+        reference.utf8.prefix(3).prefix { (65...90).contains($0) }.reduce(0) { 26 * $0 + Int($1) - 64 }
     }
 
     private mutating func value() throws -> [UInt8] {
@@ -108,6 +114,6 @@ struct SheetText {
             start = row.end
             guard csv.count <= limitBytes else { throw DomainError.largeWorkbook(unpackingTo: Workbook.maxTextBytes) }
         }
-        return csv
+        return try merged.fill(csv, limitBytes: limitBytes)
     }
 }

@@ -81,6 +81,9 @@ extension GiftImports {
         try errors.finish()
         rules.certifiedElsewhere = correction.certifiedElsewhere ?? rules.certifiedElsewhere
         if let encoding = correction.encoding {
+            if encoding == .latin9, context.database.level < .latin9Imports {
+                throw DomainError.invalid("/encoding", "not-available", "needs the site's upgrade to be finalized")
+            }
             if let old = layout.encoding { layout.headers = layout.headers.map { old.reread($0, as: encoding) } }
             layout.encoding = encoding
         }

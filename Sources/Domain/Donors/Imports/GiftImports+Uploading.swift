@@ -27,20 +27,23 @@ extension GiftImports {
                 let part = Array(pending.prefix(GiftImport.partBytes))
                 pending.removeFirst(part.count)
                 let old = upload.size > 0 ? upload : nil
-                try Self.accept(part, into: &upload, rules, isWhole: isLast && pending.isEmpty)
+                try accept(part, into: &upload, rules, isWhole: isLast && pending.isEmpty)
                 upload.digest = context.secrets.donorDigest(of: part, after: upload.digest)
                 try await store(part, lastOf: upload, replacing: old, by: user)
             }
         }
     }
 
-    @inline(never) private static func accept(
+    @inline(never) private func accept(
         _ part: [UInt8],
         into upload: inout GiftImport,
         _ rules: ImportRules?,
         isWhole: Bool
     ) throws {
-        if upload.layout == nil { upload.layout = try ImportLayout(detectingIn: part, isWhole: isWhole, rules: rules) }
+        if upload.layout == nil {
+            let level = context.database.level
+            upload.layout = try ImportLayout(detectingIn: part, isWhole: isWhole, rules: rules, at: level)
+        }
         guard upload.size + part.count <= GiftImport.maxBytes else {
             throw DomainError.invalid("/file", "too-large", "must have at most \(GiftImport.maxBytes >> 20) MiB")
         }

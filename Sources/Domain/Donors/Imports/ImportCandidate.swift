@@ -107,7 +107,7 @@ struct ImportCandidate {
                 var own = payment.entry
                 own.date = payment.writtenDate
                 contents = [digest(own, from: donor, to: event)]
-                if reader.layout.encoding == .centralEuropean { contents += misread(cells, own.date, contents, event) }
+                contents += misread(cells, own.date, contents, event)
                 for entry in basicReaders.compactMap({ try? $0.basicEntry(cells) }) {
                     let isSameDonor = entry.donor?.name == own.donor?.name && entry.donor?.email == own.donor?.email
                     let isSameGift =
@@ -153,7 +153,8 @@ struct ImportCandidate {
             _ known: [DonorDigest],
             _ event: EventID
         ) -> [DonorDigest] {
-            let western = cells.map { LegacyEncoding.centralEuropean.reread($0, as: .western) }
+            guard let encoding = reader.layout.encoding, encoding != .western else { return [] }
+            let western = cells.map { encoding.reread($0, as: .western) }
             guard western != cells, var entry = try? reader.payment(western).entry else { return [] }
             entry.date = day
             return [digest(entry, from: entry.donor?.identity(secrets) ?? .zero, to: event)].filter {

@@ -16,7 +16,7 @@ extension ImportColumn {
         case .amount:
             """
             totalpaid amountpaid paymentamount transactionamount contributionamount brutto brut bruto montanttotal \
-            umsatz importo bedrag valor belopp kwota creditamount credit paidin moneyin haben
+            umsatz importo bedrag valor belopp kwota creditamount credit paidin moneyin haben deposits gutschrift haber
             """
         case .date:
             """
@@ -56,7 +56,7 @@ extension ImportColumn {
         case .refundDate: "refunddate refundeddate daterefunded refundedat refundedon"
         case .disputed: "disputedamount disputeamount amountdisputed chargedback chargebackamount"
         case .giftPart: "extradonation additionaldonation donsupplementaire"
-        case .debit: "debitamount debit paidout moneyout soll"
+        case .debit: "debitamount debit paidout moneyout soll withdrawals withdrawal belastung debe"
         case .time: "time paymenttime donationtime transactiontime uhrzeit heure hora"
         case .timeZone: "timezone zeitzone fuseauhoraire zonahoraria"
         case .company:

@@ -1,4 +1,5 @@
 package import DomainCore
+internal import KVStore
 
 /// How a file is read: what was detected, and what the organizer has corrected or answered.
 package struct ImportLayout: Record, Hashable {
@@ -42,16 +43,27 @@ package struct ImportLayout: Record, Hashable {
 
     /// Returns whether a text begins with a table whose header names an amount and a date.
     package static func hasGiftHeader(_ text: [UInt8]) -> Bool {
+        let columns = detectedColumns(in: text)
+        return columns[.amount] != nil && columns[.date] != nil
+    }
+
+    /// Returns the indexes of the columns whose headers name something other than an amount.
+    package static func columnsWithoutAmounts(in text: [UInt8]) -> Set<Int> {
+        Set(detectedColumns(in: text).filter { !$0.key.holdsAmounts }.values)
+    }
+
+    private static func detectedColumns(in text: [UInt8]) -> [ImportColumn: Int] {
         let head = Array(text.prefix(GiftImport.partBytes))
-        let layout = try? ImportLayout(detectingIn: head, isWhole: true, rules: ImportRules(timeZone: nil))
-        return layout?.columns[.amount] != nil && layout?.columns[.date] != nil
+        let rules = ImportRules(timeZone: nil, isPlanned: true)
+        return (try? ImportLayout(detectingIn: head, isWhole: true, rules: rules))?.columns ?? [:]
     }
 
     /// Finds the delimiter and the header, which may follow titles and empty rows.
     ///
     /// - Parameter head: The beginning of the file.
     /// - Throws: `invalid` if it is not a table.
-    @inline(never) init(detectingIn head: [UInt8], isWhole: Bool, rules: ImportRules?) throws {
+    @inline(never)
+    init(detectingIn head: [UInt8], isWhole: Bool, rules: ImportRules?, at level: FeatureLevel = .newest) throws {
         // Workbooks are ZIP or OLE containers.
         let isBinary = [[0x50, 0x4B, 3, 4], [0xD0, 0xCF, 0x11, 0xE0], Array("%PDF".utf8)].contains {
             head.starts(with: $0)
@@ -63,7 +75,8 @@ package struct ImportLayout: Record, Hashable {
                 "must be a CSV file, or an .xlsx workbook without a password: save it as one of these"
             )
         }
-        let legacy = rules?.isPlanned == true ? LegacyEncoding(detectingIn: head) : nil
+        var legacy = rules?.isPlanned == true ? LegacyEncoding(detectingIn: head) : nil
+        if legacy == .latin9, level < .latin9Imports { legacy = .western }
         let candidates = ",;\t|".utf8.compactMap { Candidate(head, isWhole: isWhole, delimiter: $0, legacy) }
         guard let best = candidates.max(by: { $0.score < $1.score }), best.headers.count <= Self.maxColumns else {
             let rule = "must be a table of 2 to \(Self.maxColumns) columns, separated by commas, semicolons or tabs"
@@ -72,7 +85,8 @@ package struct ImportLayout: Record, Hashable {
         delimiter = best.delimiter
         start = best.start
         headers = best.headers.map { String($0.unicodeScalars.prefix(100)) }
-        columns = rules == nil ? ImportColumn.detect(in: headers) : ImportColumn.detectAll(in: headers)
+        columns =
+            rules == nil ? ImportColumn.detect(in: headers) : ImportColumn.detectAll(in: headers, checking: best.sample)
         if rules?.isPlanned == true { ImportColumn.detectPlanned(in: headers, &columns) }
         (self.rules, encoding) = (rules, legacy)
     }
@@ -81,6 +95,8 @@ package struct ImportLayout: Record, Hashable {
     private struct Candidate {
         let delimiter: UInt8
         let headers: [String]
+        /// The first rows below the header.
+        let sample: [[String]]
         let start: CSVRows.Position
         /// The number of known headers, and then the number of cells in rows as wide as the header.
         let score: (Int, Int)
@@ -113,6 +129,7 @@ package struct ImportLayout: Record, Hashable {
             let isData = most < 2 && row.cells.contains { ImportDate($0) != nil }
             self.delimiter = delimiter
             headers = isData ? row.cells.map { _ in "" } : row.cells
+            sample = rows.dropFirst(index + 1).map(\.cells)
             start = isData ? row.start : row.end
             score = (most > 1 ? most : 0, widths.count { $0 == row.cells.count } * row.cells.count)
         }

@@ -7,6 +7,8 @@ struct ImportedPayment {
     /// Its amount is positive, and before refunds.
     var entry: OfflineGiftEntry
     var isNegative = false
+    /// Whether the amount is in a column for money that went out. A minus sign, in contrast, may be a slip.
+    var isDebit = false
     /// The day before any conversion between zones.
     let writtenDate: CalendarDate
     var transactionID: String?
@@ -50,6 +52,7 @@ extension ImportRowReader {
         if part == 0 { entry.terms = try terms(cells) }
         var payment = ImportedPayment(entry, writtenDate: written)
         (payment.isNegative, payment.isGiftPart) = (isNegative || isDebit, part > 0)
+        payment.isDebit = isDebit
         payment.transactionID = Self.identifier(cell(.transactionId, cells))
         payment.relatedID = Self.identifier(cell(.relatedTransactionId, cells))
         payment.refunded = try optionalAmount(.refunded, cells)

@@ -1,9 +1,17 @@
-/// How bytes that are not UTF-8 are read. The raw values are persisted.
+internal import KVStore
+
+extension FeatureLevel {
+    /// An import can be in ``LegacyEncoding/latin9``.
+    static let latin9Imports: FeatureLevel = 6
+}
+
+/// How bytes that are not UTF-8 are read. The raw values are Windows code pages, and are persisted.
 package enum LegacyEncoding: UInt64, Hashable, Sendable, CaseIterable {
     case western = 1252
     case centralEuropean = 1250
+    case latin9 = 28605
 
-    package var name: String { "windows-\(rawValue)" }
+    package var name: String { self == .latin9 ? "iso-8859-15" : "windows-\(rawValue)" }
 
     /// The characters from 0x80 on. A space stands for a byte without one.
     private static let windows1252 =
@@ -13,8 +21,19 @@ package enum LegacyEncoding: UInt64, Hashable, Sendable, CaseIterable {
         ("€ ‚ „…†‡ ‰Š‹ŚŤŽŹ ‘’“”•–— ™š›śťžź\u{A0}ˇ˘Ł¤Ą¦§¨©Ş«¬\u{AD}®Ż°±˛ł´µ¶·¸ąş»Ľ˝ľż"
             + "ŔÁÂĂÄĹĆÇČÉĘËĚÍÎĎĐŃŇÓÔŐÖ×ŘŮÚŰÜÝŢßŕáâăäĺćçčéęëěíîďđńňóôőö÷řůúűüýţ˙").unicodeScalars
     )
+    private static let iso885915: [Unicode.Scalar] = {
+        let changed = Dictionary(uniqueKeysWithValues: zip("¤¦¨´¸¼½¾".unicodeScalars, "€ŠšŽžŒœŸ".unicodeScalars))
+        // It has only control characters below 0xA0.
+        return Array(repeating: " ", count: 32) + windows1252.dropFirst(32).map { changed[$0] ?? $0 }
+    }()
 
-    private var characters: [Unicode.Scalar] { self == .western ? Self.windows1252 : Self.windows1250 }
+    private var characters: [Unicode.Scalar] {
+        switch self {
+        case .western: Self.windows1252
+        case .centralEuropean: Self.windows1250
+        case .latin9: Self.iso885915
+        }
+    }
 
     func character(_ byte: UInt8) -> Unicode.Scalar {
         byte < 0x80 ? Unicode.Scalar(byte) : characters[Int(byte) - 0x80]
@@ -28,23 +47,28 @@ package enum LegacyEncoding: UInt64, Hashable, Sendable, CaseIterable {
         return String(String.UnicodeScalarView(scalars))
     }
 
-    /// Guesses from the letters around the bytes that the two read differently. Returns nil for UTF-8.
+    /// Guesses from the letters around the bytes that the encodings read differently. Returns nil for UTF-8.
     package init?(detectingIn text: [UInt8]) {
         guard text.contains(where: { $0 >= 0x80 }) else { return nil }
         // The first part of a file may end within a character.
         let isCut = text.count == GiftImport.partBytes
         var (isLegacy, score) = (false, 0)
+        var (suggestsLatin9, excludesLatin9) = (false, false)
         for word in text.split(whereSeparator: { $0 < 0x80 && !(97...122).contains($0 | 0x20) })
         where word.contains(where: { $0 >= 0x80 }) && !(isCut && word.endIndex == text.count) {
             guard String(validating: word, as: UTF8.self) == nil else { continue }
             isLegacy = true
+            // The sign € or a word with œ, Š or š, where Windows has ¤, ½, ¦ and ¨.
+            let hasLetter = word.count > 3 && word.contains { [0xBD, 0xA6, 0xA8].contains($0) }
+            suggestsLatin9 = suggestsLatin9 || hasLetter || word.contains(0xA4)
+            excludesLatin9 = excludesLatin9 || word.contains { (0x80..<0xA0).contains($0) }
             let padded = [32] + word.map { $0 < 0x80 || $0 >= 0xC0 && $0 < 0xDF ? $0 | 0x20 : $0 } + [32]
             for index in padded.indices where padded[index] >= 0x80 {
                 score += Self.evidence(padded[index], after: padded[index - 1], before: padded[index + 1])
             }
         }
         guard isLegacy else { return nil }
-        self = score > 0 ? .centralEuropean : .western
+        self = suggestsLatin9 && !excludesLatin9 ? .latin9 : score > 0 ? .centralEuropean : .western
     }
 
     /// Positive for a spelling of Polish, Czech, Slovak, Hungarian, Croatian or Romanian, and negative for one of a

@@ -87,8 +87,9 @@ struct RowClassifier {
 
     /// Returns the error that a row which is left out has without rules. Clients of the API rely on these errors.
     ///
-    /// A refund and an unticked row have none.
+    /// A refund, a debit and an unticked row have none.
     func refusal(of row: CSVRows.Row, _ reading: Reading) -> ImportPreview.LineError? {
+        if reading.payment?.isDebit == true { return nil }
         guard case .leftOut = reading.outcome, let cells = row.cells, reading.role != .refund,
             reading.link.giftLine == 0, reader.layout.rules?.excludedLines.contains(row.line) == false,
             case .failure(let error as ImportRowReader.Invalid) = Result(catching: { try reader.basicPayment(cells) }),
@@ -219,7 +220,9 @@ struct RowClassifier {
         if reading.link.giftLine > 0 {
             return .leftOut("It is deducted from line \(reading.link.giftLine), as a refund.")
         }
-        if reading.role == .outgoing, !reading.values.isEmpty { return .leftOut("The money went out.") }
+        if reading.role == .outgoing, payment.isDebit || !reading.values.isEmpty {
+            return .leftOut("The money went out.")
+        }
         if reading.role == .refund, payment.relatedID != nil {
             return .leftOut("It refunds a payment that is not in this file, and is deducted if that has been imported.")
         }

@@ -66,6 +66,16 @@ import Testing
         }
     }
 
+    @Test func moneyInAColumnForDebitsIsNoError() async throws {
+        try await DonorWorld.run { world in
+            for columns in ["Paid in,Paid out", "Haben,Soll", "Deposits,Withdrawals"] {
+                let rows = "2024-01-15,Ada,5.00,\n2024-01-16,Gas Ltd,,7.00\n2024-01-17,Rent Ltd,0.00,-9.00"
+                let preview = try await world.upload("Date,Name,\(columns)\n\(rows)".utf8).json
+                #expect(["rows", "errorCount", "leftOut"].map { preview[$0].int } == [1, 0, 2], "\(columns)")
+            }
+        }
+    }
+
     @Test func rowsThatWereReadInTheWrongEncodingAreRecognized() async throws {
         try await DonorWorld.run { world in
             let file = Array("Name;Amount;Date\nMicha".utf8) + [0xB3] + Array(" Nowak;5;2024-01-15\n".utf8)

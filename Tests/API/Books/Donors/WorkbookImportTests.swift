@@ -56,6 +56,29 @@ import Testing
         }
     }
 
+    @Test func aMergedCellAppliesToEachRowUnlessItIsAnAmount() async throws {
+        let ranges = ["A2:A3", "C2:C4", "D2:D3", "B4:B5", "A5:A6"].map { #"<mergeCell ref="\#($0)"/>"# }
+        let book = Book(
+            Self.header,
+            Self.gift(name: "Roth, Zoë"),
+            Book.row("", "20"),
+            Book.row("Bo", "30"),
+            Book.row("Cy", "", "2024-12-30"),
+            "<row/>",
+            Book.row("", "40", "2024-12-29"),
+            "<mergeCells>\(ranges.joined())</mergeCells>"
+        )
+        try await DonorWorld.run { world in
+            let preview = try await world.upload(book.bytes)
+            let expected = [
+                "Roth, Zoë 2024-12-31 01234 125010", "Roth, Zoë 2024-12-31 01234 2000", "Bo 2024-12-31 3000", "0",
+                "2024-12-29 4000",
+            ]
+            expect(try await rows(preview, world) == expected)
+            #expect(preview.json["errors"].array?.map { $0["line"].int } == [5])
+        }
+    }
+
     @Test func aWorkbookThatLibreOfficeSavedGivesTheGiftsOfItsCSVFile() async throws {
         try await DonorWorld.run { world in
             let path = "../../../../EndToEnd/Imports/gifts"
