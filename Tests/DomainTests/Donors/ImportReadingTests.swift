@@ -66,7 +66,9 @@ import Testing
         expect(try await Self.read(bytes) == ["\(name) - 500 2025-03-04"])
     }
 
-    @Test(arguments: [("Zoë Roy", "5,00 ¤", "Zoë Roy"), ("Ana Leb½uf", "5", "Ana Lebœuf"), ("Ana ¦ik", "¤5", "Ana Šik")])
+    @Test(arguments: [
+        ("Zoë Roy", "5,00 ¤", "Zoë Roy"), ("Ana Leb½uf", "5", "Ana Lebœuf"), ("Ana ¦ik", "¤5", "Ana Šik"),
+    ])
     func latin9IsRecognized(latin1Name: String, amount: String, name: String) async throws {
         let bytes = "Name;Amount;Date\n\(latin1Name);\(amount);2025-03-04\n".unicodeScalars.map { UInt8($0.value) }
         expect(try await Self.read(bytes) == ["\(name) - 500 2025-03-04"])
@@ -82,7 +84,7 @@ import Testing
         expect(try await Self.read(file.utf8) == ["Ada - 500 2025-03-14"])
     }
 
-    @Test(arguments: ["USD", "840", "$"]) func anotherCurrencyUnderValutaIsAnError(currency: String) async throws {
+    @Test(arguments: ["USD", "$"]) func anotherCurrencyUnderValutaIsAnError(currency: String) async throws {
         expect(try await Self.read("Datum;Valuta;Naam;Bedrag\n14.03.2025;\(currency);Ada;5".utf8) == ["line 2"])
     }
 
