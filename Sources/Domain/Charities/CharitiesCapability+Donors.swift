@@ -12,8 +12,12 @@ extension CharitiesCapability: DepositProvider {
 }
 
 extension CharitiesCapability: SaleObserver {
-    package static func offlineSaleChanged(_ sale: OfflineSale, in txn: Transaction) async throws {
-        try await Bookkeeper(of: sale.organization, in: txn).book(sale)
+    package static func offlineSaleChanged(
+        _ sale: OfflineSale,
+        from old: OfflineSale?,
+        in txn: Transaction
+    ) async throws {
+        try await Bookkeeper(of: sale.organization, in: txn).book(sale, replacing: old)
     }
 
     package static func billingChanged(of sale: Reservation, _ services: Services, in txn: Transaction) async throws {

@@ -4,6 +4,7 @@ package import DomainDonations
 internal import DomainDonors
 internal import DomainEvents
 package import DomainNotifications
+internal import DomainTickets
 internal import KVStore
 
 /// What an organization needs beside its events: a profile, a team, an activity log, news of its income, and yearly
@@ -16,6 +17,9 @@ package enum CharitiesCapability: NotificationProvider {
         registry.add(
             Teams(services, secrets: registry[(any SecretMaker).self]),
             jobHandlers: [TeamInvitationJob.handler(notifier)]
+        )
+        registry.add(
+            OfflinePayments(services: services, gifts: registry[OfflineGifts.self], orders: registry[StaffOrders.self])
         )
         registry.add(OrganizerAlerts(services), jobHandlers: [OrganizerDigest.collector(), OrganizerDigest.sender()])
         let receipts = Receipts(services: services, notifications: notifier.settings, quotas: registry[Quotas.self])

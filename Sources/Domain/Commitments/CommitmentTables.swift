@@ -74,6 +74,7 @@ extension PartyCommitments: TableRecord {
         value: .record(CommitmentReference.self),
         entries: { own in
             let gifts = Set(own.commitments.flatMap(\.gifts).filter(\.isOffline).map(\.id))
+                .union(own.suspended.map(\.instalment.gift.id))
             return (own.commitments.map(\.id.rawValue) + gifts.union(own.instalments.map(\.gift.id)).sorted()).map {
                 IndexEntry(CommitmentKeys.reference($0, of: own.event), CommitmentReference($0, of: own.id))
             }

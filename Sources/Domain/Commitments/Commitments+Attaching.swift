@@ -37,7 +37,13 @@ extension Commitments {
             if instalment.gift.isOffline {
                 let key = OfflineGift.key(OfflineGiftID(giftID), of: event.organizationID)
                 let gift = try await txn.record(OfflineGift.self, at: key)?.record
-                guard let gift, !gift.isVoid, gift.event == eventID else { throw Self.unknownGift }
+                guard let gift, !gift.isVoid, gift.event == eventID, gift.money == found?.money else {
+                    throw Self.unknownGift
+                }
+                if gift.importID != nil {
+                    guard txn.level >= .paymentMovements else { throw DomainError.upgradeNotFinished }
+                    try await txn.serializeWithGifts(of: gift.organization)
+                }
             }
             var own = old
             own.apply(instalment, to: try old.choosing(chosen).map(\.id), at: txn.level)
@@ -86,16 +92,15 @@ extension Commitments {
     private static let unknownGift = DomainError.invalid(
         "/giftId",
         "unknown-gift",
-        "must be a gift to this event that has a donor, and is not imported, void or wholly refunded"
+        "must be a gift to this event that has a donor, and is not void or wholly refunded"
     )
 
-    /// An import can be undone in batches that have no room for commitments.
     private static func instalment(_ gift: ReceivedGift, at event: Event) -> Instalment? {
         guard gift.event == event.id, !gift.isAnonymous, gift.net.amount > 0 else { return nil }
         // Neither a fee that the donor has covered nor what has already gone back pays the promise.
         let amount = min(gift.net.amount, gift.money.amount - gift.coveredFee)
         var found: Instalment?
-        if let offline = gift.offline, offline.importID == nil {
+        if let offline = gift.offline {
             found = Instalment(.init(offline.id, isOffline: true), amount: amount, of: offline.organization)
         } else if let donation = gift.donation, let payer = gift.payer {
             found = Instalment(.init(donation, isOffline: false), amount: amount, of: payer)

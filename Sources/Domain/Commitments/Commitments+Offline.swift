@@ -143,13 +143,3 @@ extension DomainError {
         "must be commitments of one person"
     )
 }
-
-extension Transaction {
-    /// Opens the commitments of a voided or moved gift again, unless a card has paid them too.
-    func reopenCommitments(paidBy gift: OfflineGift) async throws {
-        guard let old = try await commitments(with: gift.id.rawValue, at: gift.event) else { return }
-        var own = old
-        own.remove(.init(gift.id, isOffline: true))
-        try await store(own, replacing: old)
-    }
-}

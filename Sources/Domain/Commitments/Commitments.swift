@@ -10,7 +10,7 @@ internal import KVStore
 ///
 ///     entered ──▶ open ──▶ paid, by card or offline, at once or in parts
 ///                  ├──▶ undone, until it is entered again
-///                  └──▶ written off, whole or its rest
+///                  └──▶ written off, whole or its rest, until it is reopened
 ///
 /// Methods for staff throw `not-found` for anybody else.
 package struct Commitments: Sendable {

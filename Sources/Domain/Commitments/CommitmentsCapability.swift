@@ -74,9 +74,7 @@ extension CommitmentsCapability: DonorBookObserver {
         _ services: Services,
         in txn: Transaction
     ) async throws {
-        for case (let old?, let new?) in change.offlineGifts where !old.isVoid && new.importID == nil {
-            if new.isVoid || new.event != old.event { try await txn.reopenCommitments(paidBy: old) }
-        }
+        try await txn.updateCommitments(after: change)
     }
 }
 

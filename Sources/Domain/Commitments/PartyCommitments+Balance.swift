@@ -9,7 +9,7 @@ internal import KVStore
 struct Instalment: Record, Hashable {
     let gift: Commitment.GiftReference
     /// In minor units, before any later refund.
-    let amount: Int64
+    var amount: Int64
     /// The id of the donor, or of an offline gift's organization.
     let owner: UInt64
     /// Whether the rest of its commitments is written off.

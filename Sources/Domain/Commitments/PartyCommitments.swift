@@ -45,6 +45,7 @@ package struct PartyCommitments: Record, Hashable {
     package internal(set) var commitments: [Commitment] = []
     /// In the order of arrival. A gift from before ``FeatureLevel/promiseBalances`` has none.
     var instalments: [Instalment] = []
+    var suspended: [SuspendedInstalment] = []
     /// The user who has agreed to be named on the screen. It does not count once the person has another address.
     var namedWithConsentOf: UserID?
     var pending: PendingGift?
@@ -91,6 +92,7 @@ package struct PartyCommitments: Record, Hashable {
         instalments = try reader.records(12)
         namedWithConsentOf = try reader.id(ifPresent: 13, as: UserID.self) ?? (showsName ? buyer : nil)
         hasNewBalance = try reader.flag(ifPresent: 14) ?? false
+        suspended = try reader.records(15)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -108,5 +110,6 @@ package struct PartyCommitments: Record, Hashable {
         writer.records(12, instalments)
         writer.id(13, namedWithConsentOf == buyer ? nil : namedWithConsentOf)
         writer.flag(14, hasNewBalance ? true : nil)
+        writer.records(15, suspended)
     }
 }

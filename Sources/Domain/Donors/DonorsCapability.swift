@@ -42,7 +42,8 @@ package enum DonorsCapability: NotificationProvider, SettingsProvider {
 
     /// All of these can be deleted, and most are stored under an organization, which a request record does not name.
     package static let requestSubjects = [
-        RequestSubject.Kind.offlineGift, .voidedOfflineGift, .contact, .giftImport, .changedImport, .organizerMessage,
+        RequestSubject.Kind.offlineGift, .changedOfflinePayment, .contact, .giftImport, .changedImport,
+        .organizerMessage,
     ].map { RequestSubjectRule(deletable: $0, at: DonorKeys.giftImport) }
 
     package static let settings: [any AnySetting] = [Setting.organizerMailsPerDay]
@@ -85,7 +86,7 @@ package enum DonorsCapability: NotificationProvider, SettingsProvider {
 
 extension RequestSubject.Kind {
     static let offlineGift = RequestSubject.Kind(184)
-    static let voidedOfflineGift = RequestSubject.Kind(185, isPreexisting: true)
+    package static let changedOfflinePayment = RequestSubject.Kind(185, isPreexisting: true)
     static let contact = RequestSubject.Kind(186)
     static let giftImport = RequestSubject.Kind(187)
     static let changedImport = RequestSubject.Kind(188, isPreexisting: true)
@@ -96,7 +97,6 @@ extension ActivityAction {
     static let giftsExported = ActivityAction("gifts-exported", "exported the list of gifts")
     static let donorsExported = ActivityAction("donors-exported", "exported the list of donors")
     static let offlineGiftRecorded = ActivityAction("offline-gift-recorded", "recorded an offline gift")
-    static let offlineGiftVoided = ActivityAction("offline-gift-voided", "voided an offline gift")
     static let contactDeleted = ActivityAction("contact-deleted", "deleted a contact")
     static let giftsImported = ActivityAction("gifts-imported", "imported gifts")
     static let importUndone = ActivityAction("import-undone", "undid an import")

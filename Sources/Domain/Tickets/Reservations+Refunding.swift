@@ -197,7 +197,7 @@ extension Reservations {
         do throws(DomainError) {
             if draft.amount != nil, !isOrganizer { throw .forbidden }
             let ending = try Self.tickets(draft, all)
-            try held.requireWhole(ending.map(\.record), of: all.map(\.record))
+            try held.requireWhole(ending.map(\.record), of: all.map(\.record), at: services.database.level)
             if !isOrganizer, held.isPricedOffline {
                 throw .notRefundable("These tickets are paid to the organizer directly. Contact the organizer.")
             }
@@ -258,20 +258,16 @@ extension Reservations {
 }
 
 extension Reservation {
-    /// A table is refunded as a whole. So is an order that is unpaid or was paid offline: its price is one sum.
-    fileprivate func requireWhole(_ ending: [Ticket], of all: [Ticket]) throws(DomainError) {
+    /// A table is refunded as a whole. Below feature level 6, so is an order that is unpaid or was paid offline.
+    fileprivate func requireWhole(_ ending: [Ticket], of all: [Ticket], at level: FeatureLevel) throws(DomainError) {
         guard !ending.isEmpty else { return }
         let (ids, groups) = (Set(ending.map(\.id)), Set(ending.compactMap(\.group)))
-        let isOneUnit = isPricedOffline
+        let isOneUnit = isPricedOffline && level < .paymentMovements
         let isPartial = all.contains { ticket in
             ticket.isLive && !ids.contains(ticket.id) && (isOneUnit || ticket.group.map(groups.contains) == true)
         }
         guard isPartial else { return }
-        throw .invalid(
-            "/ticketIds",
-            "incomplete",
-            "must be all tickets of a table, or of an order that is unpaid or was paid offline"
-        )
+        throw .invalid("/ticketIds", "incomplete", "must be all tickets of " + (isOneUnit ? "the order" : "a table"))
     }
 
     fileprivate func requireRefundable() throws(DomainError) {

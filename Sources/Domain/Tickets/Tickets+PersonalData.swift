@@ -60,7 +60,7 @@ extension TicketsCapability: PersonalDataProvider {
         .each("offline-sale-references", under: Table.offlineSales.rows(of:)) {
             (stored: Stored<OfflineSale>, context) in
             var sale = stored.record
-            if sale.reference.take() != nil { context.replace(stored, with: sale) }
+            if sale.payment.reference.take() != nil { context.replace(stored, with: sale) }
         },
         .eachPersonalEvent("kept-tickets") { event, context in
             try await KeptTickets.eraseNames(of: event, context.registry.services.database)

@@ -115,19 +115,35 @@ def close_month(scene, tess):
     scene.inspect(tess, "books")
 
 
+def correct_deposited_cheque(scene, tess, charity):
+    deposit = charity.treasurer.get(f"{charity.api}/deposits")["items"][0]["id"]
+    tess.go(f"/organizations/{charity.id}/books/deposits/{deposit}")
+    tess.follow("Margaret Okafor")
+    tess.follow("Correct")
+    tess.fill("Amount", "205")
+    tess.press("Show the effect")
+    tess.sees("Your bank", "changes from $250.00 to $205.00")
+    scene.inspect(tess, "offline-payment-effect")
+    tess.press("Save the correction")
+    tess.follow("Its deposit")
+    tess.sees("Deposit of", "$205.00")
+
+
 def correct_gift(scene, tess, charity, gift):
     cause = {"name": "Wells", "currency": "USD", "organizationId": charity.id}
     wells = charity.treasurer.post("/v1/events", cause)["id"]
     tess.go(f"/organizations/{charity.id}/offline-gifts/{gift}")
-    tess.follow("Change the cause")
-    scene.inspect(tess, "offline-gift-cause")
-    tess.page.get_by_label("Cause").select_option(wells)
-    tess.press("Move the gift")
-    tess.follow("Record a refund")
-    scene.inspect(tess, "offline-gift-refund")
-    tess.fill("Amount", "2.50")
+    tess.follow("Refund")
+    scene.inspect(tess, "offline-payment-refund")
+    tess.fill("Amount refunded", "2.50")
+    tess.press("Show the effect")
     tess.press("Record the refund")
-    tess.sees("for Wells", "$2.50 on")
+    tess.follow("Correct")
+    scene.inspect(tess, "offline-payment-correct")
+    tess.page.get_by_label("Purpose").select_option(f"gift-{wells}")
+    tess.press("Show the effect")
+    tess.press("Save the correction")
+    tess.sees("for Wells", "Refunded", "$2.50")
     scene.inspect(tess, "offline-gift-changed")
     tess.go(f"/organizations/{charity.id}/books/first-day")
     tess.fill("First day", "2020-01-01")
@@ -172,5 +188,6 @@ def test_a_treasurer_explains_a_payout_closes_the_month_and_exports_it(scene, cl
         tess.sees("Gift, reversed", "Leo Late", "$30.00")
         both = hledger(files[0] + download(tess, buttons[0]))
         check(both["income:gifts"] == BALANCES["income:gifts"] + 864 - 1_200 - 3_000, "they are in the next month")
+        correct_deposited_cheque(scene, tess, charity)
         correct_gift(scene, tess, charity, late)
     cluster.run("galactl verify")

@@ -69,10 +69,12 @@ def record_a_cheque(scene, username, **options):
         assert [(row["Name"], row["Net"]) for row in rows] == [("Zoë O'Neil <b>", "120.50")], f"exported {rows}"
 
         tess.follow("Details")
-        tess.follow("Void the gift")
-        scene.inspect(tess, "void-offline-gift")
-        tess.press("Void the gift")
-        tess.sees("This gift is void")
+        tess.follow("Bounced")
+        scene.inspect(tess, "offline-payment-bounce")
+        tess.fill("Bounced on", rows[0]["Date"][:10])
+        tess.press("Show the effect")
+        tess.press("Record the bounce")
+        tess.sees("This gift has bounced")
         assert offline(scene, cause) == 0, "the void cheque still counts"
 
 

@@ -68,7 +68,7 @@ struct TicketStaff: Sendable {
         case 1:
             guard let cheque = seen.offlinePayments.first(where: \.isKept) else { return }
             _ = try await client.call("\(name) bounces") { node in
-                try await node.registry[StaffOrders.self].end(cheque.id, of: event, as: .void, by: organizer)
+                try await node.registry[OfflinePayments.self].apply(.void, to: cheque.id, at: event, by: organizer)
             }
             cluster.count("cheques bounced")
             order.received -= cheque.money.amount

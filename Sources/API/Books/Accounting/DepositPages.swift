@@ -21,11 +21,13 @@ struct DepositPages: OrganizerPageGroup {
         let who: String
         let details: String
         let amount: String
+        var exists = true
         var isTicked = false
         var returned: String?
 
         init(_ id: UInt64, _ money: Money, _ gift: ReceivedGift?) {
             self.id = "\(id)"
+            exists = gift != nil
             who = gift == nil ? "A gift that was removed" : gift?.donor?.name ?? "Anonymous"
             details = [gift?.date.bookDay, gift?.cause, gift?.method, gift?.reference].compactMap(\.self).joined(
                 separator: " · "
@@ -39,7 +41,7 @@ struct DepositPages: OrganizerPageGroup {
             details = [sale.date.bookDay, "tickets", sale.method.name, sale.reference].compactMap(\.self).joined(
                 separator: " · "
             )
-            amount = MoneyText.exact(sale.money)
+            amount = MoneyText.exact(Money(sale.isVoid ? sale.money.amount : sale.payment.inHand, sale.money.currency))
         }
     }
 
@@ -60,6 +62,7 @@ struct DepositPages: OrganizerPageGroup {
 
     private struct ListView: Sendable {
         let gifts: [GiftRow]
+        let hasHistory: Bool
         let moreGifts: String?
         let deposits: [DepositRow]
         let moreDeposits: String?
@@ -75,10 +78,15 @@ struct DepositPages: OrganizerPageGroup {
         var form = call.form
         form.suggest(visit.today.description, for: "date")
         let sales = try await visit.books.undepositedSales(limit: Deposit.giftCounts.upperBound)
-        var rows = sales.map { GiftRow($0.sale, from: $0.name) } + gifts.items.map { GiftRow($0.id, $0.money, $0) }
+        let hasHistory = call.query["history"] != nil || form.isTicked("history")
+        var rows = sales.map { GiftRow($0.sale, from: $0.name) }
+        for gift in gifts.items + (hasHistory ? try await visit.books.depositableHistory() : []) {
+            rows.append(GiftRow(gift.id, Money(gift.offline?.payment.inHand ?? 0, gift.money.currency), gift))
+        }
         for index in rows.indices { rows[index].isTicked = form.isTicked("gift-\(rows[index].id)") }
         let view = ListView(
             gifts: rows,
+            hasHistory: hasHistory,
             moreGifts: call.next(gifts, ofList: "gifts"),
             deposits: deposits.items.map { DepositRow($0) },
             moreDeposits: call.next(deposits, ofList: "deposits")
@@ -99,7 +107,12 @@ struct DepositPages: OrganizerPageGroup {
         }
         let key = try call.formKey(for: .recordDeposit.with(visit.books.organization))
         let response = try await call.runIdempotent {
-            try await visit.books.record(draft, once: key, answer: DepositRoutes.created)
+            try await visit.books.record(
+                draft,
+                offlineGifts: platform.offlineGifts,
+                once: key,
+                answer: DepositRoutes.created
+            )
         }
         return .redirect("\(visit.root)/deposits/\(try response.made(DepositID.self))")
     }
@@ -116,7 +129,7 @@ struct DepositPages: OrganizerPageGroup {
         let deposit = try await visit.books.deposit(call.id("deposit"))
         let gifts = try await visit.books.gifts(in: deposit)
         let sales = try await visit.books.sales(in: deposit)
-        let rows = deposit.items.map { item in
+        let rows = deposit.items.filter { $0.amount > 0 }.map { item in
             let id = item.gift.rawValue
             var row = GiftRow(id, Money(item.amount, deposit.total.currency), gifts.first { $0.id == id })
             if let found = sales.first(where: { $0.sale.id.rawValue == id }) {

@@ -4,8 +4,8 @@ package import APIPlatform
 package struct DepositRoutes: RouteGroup {
     package static let title = "Deposits"
     package static let about = """
-        A deposit groups offline gifts by cheque or cash that were paid in together. For managers and owners. Voiding a \
-        deposited gift books its return by the bank, and leaves the deposit's amount as it was.
+        A deposit groups offline gifts by cheque or cash that were paid in together. For managers and owners. Its amount \
+        follows corrections of its payments, and stays as it was if one of them bounces.
         """
     package static let problems = [alreadyDeposited]
 
@@ -61,7 +61,8 @@ package struct DepositRoutes: RouteGroup {
                 reply: .recorded(Self.deposit),
                 problems: [Self.alreadyDeposited, .upgradeNotFinished]
             ) { call in
-                try await platform.books(call).record(call.body, once: call.key, answer: Self.created)
+                try await platform.books(call)
+                    .record(call.body, offlineGifts: platform.offlineGifts, once: call.key, answer: Self.created)
             },
             Route(
                 .post(Self.path + "/{deposit}/cancel"),
@@ -96,7 +97,8 @@ package struct DepositRoutes: RouteGroup {
         [
             .id("id") { $0.id }, .member("date", .date) { $0.date }, .text("reference", .orNull) { $0.reference },
             .integer("amount") { $0.total.amount }, .currency("currency") { $0.total.currency },
-            .flag("cancelled") { $0.isCancelled }, .member("gifts", .list(of: item)) { $0.items },
+            .flag("cancelled") { $0.isCancelled },
+            .member("gifts", .list(of: item)) { $0.items.filter { $0.amount > 0 } },
         ]
     )
 
@@ -110,7 +112,7 @@ package struct DepositRoutes: RouteGroup {
         [
             .member("id", .id) { $0.id }, .member("date", .date) { $0.date },
             .choice("method", ["cash", "cheque"]) { $0.method },
-            .integer("amount") { $0.money.amount }, .currency("currency") { $0.money.currency },
+            .integer("amount") { $0.offline?.payment.inHand ?? 0 }, .currency("currency") { $0.money.currency },
             .text("donorName", .orNull) { $0.donor?.name }, .text("reference", .orNull) { $0.reference },
         ]
     )

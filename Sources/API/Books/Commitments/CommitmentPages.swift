@@ -40,8 +40,13 @@ struct CommitmentPages: PageGroup {
         let isOpen: Bool
         let isPartlyPaid: Bool
         let takesPayment: Bool
+        let due: String
+        let hasWriteOff: Bool
 
-        init(_ commitment: Commitment, _ balance: CommitmentBalance, in currency: Currency) {
+        init(_ commitment: Commitment, _ balance: CommitmentBalance, of own: PartyCommitments) {
+            let currency = own.currency
+            due = MoneyText.short(Money(balance.due, currency))
+            hasWriteOff = own.hasWriteOff(commitment, balance)
             id = commitment.id.description
             amount = MoneyText.short(Money(commitment.amount, currency))
             (state, tone) = balance.label
@@ -70,7 +75,7 @@ struct CommitmentPages: PageGroup {
             details =
                 "Paddle \(person.paddle ?? own.commitments.last?.paddle ?? 0). \(mail)"
                 + (excess.amount > 0 ? ". Gave \(MoneyText.short(excess)) more than promised" : "")
-            lines = found.lines.map { Line($0.commitment, $0.balance, in: own.currency) }
+            lines = found.lines.map { Line($0.commitment, $0.balance, of: own) }
         }
     }
 
@@ -137,6 +142,7 @@ struct CommitmentPages: PageGroup {
             let amount: String
             let details: String
             let isAttached: Bool
+            var link: String?
         }
 
         let party: Row
@@ -181,7 +187,9 @@ struct CommitmentPages: PageGroup {
                     id: gift.reference.id,
                     amount: text(gift.net),
                     details: kind + rest,
-                    isAttached: gift.isAttached
+                    isAttached: gift.isAttached,
+                    link: gift.reference.isOffline
+                        ? "/organizations/\(event.organizationID)/offline-gifts/\(gift.reference.id)" : nil
                 )
             },
             likely: likely.map { gift in
@@ -208,6 +216,9 @@ struct CommitmentPages: PageGroup {
             case "attach":
                 let gift = try Self.gift(in: call)
                 try await call.repeating { try await commitments.attach(gift, to: [], of: id, at: event.id, by: user) }
+            case "reopen":
+                let line = try call.read { $0.required("commitment", "Promise", .id(CommitmentID.self)) }
+                try await call.repeating { try await commitments.reopen(line, at: event.id, by: user) }
             case "detach":
                 let gift = try Self.gift(in: call)
                 try await call.repeating { try await commitments.detach(gift, from: id, at: event.id, by: user) }

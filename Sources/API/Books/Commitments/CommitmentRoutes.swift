@@ -121,10 +121,20 @@ struct CommitmentRoutes: RouteGroup {
                 )
             },
             Route(
+                .post("/v1/events/{event}/commitments/{commitment}/reopen"),
+                "Undoes a write-off, so that the rest is due again. Idempotent. For organizers of the event.",
+                details: "A refunded amount stays written off.",
+                for: .users(foreign: 404),
+                reply: .nothing,
+                problems: [.illegalTransition, .upgradeNotFinished]
+            ) { call in
+                try await commitments.reopen(call.id("commitment"), at: call.id("event"), by: call.user())
+            },
+            Route(
                 .payCommitmentsOffline,
                 "Records an offline gift that pays commitments of one promiser. For organizers of the event.",
                 details:
-                    "It is a gift even if a card has paid meanwhile. Voiding the gift opens the commitments again.",
+                    "It is a gift even if a card has paid meanwhile. If it bounces, the commitments are open again.",
                 for: .users(foreign: 404),
                 key: .required,
                 body: CommitmentSchemas.offlinePayment,
@@ -207,7 +217,7 @@ struct CommitmentRoutes: RouteGroup {
             Route(
                 .post(path + "/{promiser}/attached-gifts"),
                 "Applies an existing gift to a promiser's commitments. Idempotent. For organizers of the event.",
-                details: "An anonymous or imported gift cannot be attached.",
+                details: "An anonymous gift cannot be attached.",
                 for: .users(foreign: 404),
                 body: CommitmentSchemas.Attachment.read,
                 reply: .value(CommitmentSchemas.promiser),

@@ -241,7 +241,7 @@ struct ReceivedGiftRow: Sendable {
 
     private static func reduction(of gift: ReceivedGift) -> String? {
         let given = MoneyText.short(gift.money)
-        if gift.isVoid { return "\(given), void" }
+        if gift.isVoid { return "\(given), \(gift.voidReason)" }
         let parts = gift.returns.map {
             let verb = $0.kind == .refund ? "refunded" : "charged back"
             return "\(MoneyText.short(Money($0.amount, gift.money.currency))) \(verb) on \(DonorsText.day($0.date))"

@@ -12,7 +12,13 @@ extension DonorsCapability: PageProvider {
             rank: 0,
             covering: [root + "/contacts", root + "/duplicate-donors"]
         ),
-        MenuEntry("Gifts", root + "/gifts", in: .donors, rank: 10, covering: [root + "/offline-gifts"]),
+        MenuEntry(
+            "Gifts",
+            root + "/gifts",
+            in: .donors,
+            rank: 10,
+            covering: [root + "/offline-gifts", root + "/offline-payments"]
+        ),
         MenuEntry("Record a gift", root + "/offline-gifts/new", in: .donors, rank: 20),
         MenuEntry("Import", root + "/imports", in: .donors, rank: 30),
         MenuEntry("Messages", root + "/messages", in: .donors, rank: 40),

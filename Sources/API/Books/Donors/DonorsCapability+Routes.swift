@@ -4,7 +4,7 @@ package import APIPlatform
 extension DonorsCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [
         DonorListRoutes.self, OfflineGiftRoutes.self, GiftImportRoutes.self, OrganizerMessageRoutes.self,
-        DonorRecordRoutes.self,
+        DonorRecordRoutes.self, OfflinePaymentRoutes.self,
     ]
 }
 

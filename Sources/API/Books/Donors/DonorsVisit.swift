@@ -35,6 +35,14 @@ struct DonorsVisit: Sendable {
         }
     }
 
+    /// Money may still arrive for these.
+    func cancelledOptions(chosen: String?) -> [DonorsOption] {
+        overview.events.filter { $0.status == .cancelled }.map { event in
+            let text = "\(event.details.name) (\(event.currency.code), cancelled)"
+            return DonorsOption(value: event.id.description, text: text, isChosen: event.id.description == chosen)
+        }
+    }
+
     /// Reads the form's field `event`.
     func cause(_ form: inout Form) -> Event? {
         let found = event(named: form.text("event"))

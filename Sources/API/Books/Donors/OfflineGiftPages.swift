@@ -6,7 +6,7 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import KVStore
 
-/// Records, shows and voids offline gifts.
+/// Records and shows offline gifts.
 struct OfflineGiftPages: PageGroup {
     private static let path = "/organizations/{organization}/offline-gifts"
 
@@ -30,7 +30,6 @@ struct OfflineGiftPages: PageGroup {
             PageRoute(Self.path + "/new", for: .users, show: showForm, send: record),
             PageRoute(Self.path + "/{gift}", for: .users, show: show),
             PageRoute(Self.path + "/{gift}/tax-terms", for: .users, show: showTerms, send: saveTerms),
-            PageRoute(Self.path + "/{gift}/void", for: .users, show: showVoiding, send: void),
             PageRoute(Self.path + "/{gift}/receipt.pdf", for: .users) { call in
                 guard let respond = receipt.respond else { throw Problem.notFound() }
                 return .other(try await respond(call.request, call.context, dependencies))
@@ -56,7 +55,7 @@ struct OfflineGiftPages: PageGroup {
             chosen = try await platform.donorLists.donor(id.rawValue, of: visit.organization, for: visit.user).whole
         }
         let view = FormView(
-            causes: visit.causeOptions(chosen: form.text("event")),
+            causes: visit.causeOptions(chosen: form.text("event")) + visit.cancelledOptions(chosen: form.text("event")),
             chosen: chosen.map { DonorCard($0.id, $0.details, visit) },
             hasMail: try await platform.organizerMessages.quota(of: visit.organization, for: visit.user).hasMail,
             opensTerms: TaxTerms.areStated(in: form)
@@ -127,7 +126,7 @@ struct OfflineGiftPages: PageGroup {
         let isDeductible: Bool
         let opensTerms = true
         let importLink: String?
-        let refunds: [String]
+        let payment: PaymentView
         let isHistory: Bool
         let isVoid: Bool
         let wasRecorded: Bool
@@ -138,6 +137,7 @@ struct OfflineGiftPages: PageGroup {
         let visit = try await DonorsVisit(call, platform)
         let found = try await gifts.gift(call.id("gift"), of: visit.organization, for: visit.user)
         let gift = found.gift
+        let payment = try await platform.offlinePayments.payment(.init(gift.id, of: gift.organization), for: visit.user)
         return GiftView(
             link: "\(visit.root)/offline-gifts/\(gift.id)",
             moveLink: "\(visit.root)/gifts/\(gift.id)/move",
@@ -154,7 +154,7 @@ struct OfflineGiftPages: PageGroup {
             valueReceived: MoneyText.short(Money(gift.terms.valueReceived, gift.money.currency)),
             isDeductible: gift.terms.isDeductible,
             importLink: gift.importID.map { "\(visit.root)/imports/\($0)" },
-            refunds: gift.refundTexts,
+            payment: PaymentView(payment),
             isHistory: gift.isHistory,
             isVoid: gift.isVoid,
             wasRecorded: !gift.isVoid && (call.query["recorded"] != nil || call.query["mailed"] != nil),
@@ -186,27 +186,6 @@ struct OfflineGiftPages: PageGroup {
                 _ = try await gifts.setTerms(terms, of: gift.id, in: gift.organization, by: call.user())
             }
             return .redirect("/organizations/\(gift.organization)/offline-gifts/\(gift.id)")
-        }
-    }
-
-    @Sendable private func showVoiding(_ call: PageCall) async throws -> PageReply {
-        let view = try await view(call)
-        return view.isVoid ? .redirect(view.link) : .page("void-offline-gift", view, title: "Void this gift?")
-    }
-
-    @Sendable private func void(_ call: PageCall) async throws -> PageReply {
-        let (id, organization): (OfflineGiftID, OrganizationID) = (try call.id("gift"), try call.id("organization"))
-        return try await call.confirming("We are voiding the gift") {
-            try await call.repeating {
-                _ = try await gifts.void(
-                    id,
-                    of: organization,
-                    by: call.user(),
-                    once: nil,
-                    answer: OfflineGiftSchemas.created
-                )
-            }
-            return .redirect("/organizations/\(organization)/offline-gifts/\(id)")
         }
     }
 }

@@ -64,14 +64,13 @@ struct OfflineGiftRoutes: RouteGroup {
             Route(
                 .post(path + "/void"),
                 "Takes an offline gift out of all sums. It stays in the list. Idempotent.",
+                details: "A deposited gift bounces today, and any other is removed. Refunds that staff have paid stay.",
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(OfflineGiftSchemas.gift, statuses: [200]),
-                problems: [.upgradeNotFinished]
+                problems: [.illegalTransition, .upgradeNotFinished]
             ) { call in
-                try await gifts.void(call.id("gift"), of: call.id("id"), by: call.user(), once: call.key) {
-                    OfflineGiftSchemas.gift.recorded($0, status: 200)
-                }
+                try await apply(.void, to: call.id("gift"), of: call.id("id"), by: call.user(), once: call.key)
             },
             Route(
                 .put(path + "/tax-terms"),
@@ -100,32 +99,38 @@ struct OfflineGiftRoutes: RouteGroup {
                 problems: [.illegalTransition, .upgradeNotFinished]
                     + (endpoint.path == Endpoint.moveOfflineGift.path ? [.eventClosed, .balanceLimit] : [])
             ) { call in
-                try await gifts.apply(
-                    call.body,
-                    to: call.id("gift"),
-                    of: call.id("id"),
-                    by: call.user(),
-                    once: call.key
-                ) {
-                    OfflineGiftSchemas.gift.recorded($0, status: 200)
-                }
+                try await apply(call.body, to: call.id("gift"), of: call.id("id"), by: call.user(), once: call.key)
             }
         }
         let amount = IntegerRule(range: 1...OfflineGift.maxAmount, unit: "minor units")
         return [
             route(.moveOfflineGift, "Moves an offline gift to another cause in the same currency. Idempotent.") {
-                .move(to: $0.required("eventId", .id(EventID.self)))
+                .correct(.init(event: $0.required("eventId", .id(EventID.self))))
             },
             route(.refundOfflineGift, "Records that a part of an offline gift went back. No money moves.") {
-                .refund($0.required("amount", amount), on: $0.required("date", .date, "The day of the refund."))
+                .refund(.init($0.required("amount", amount), on: $0.required("date", .date, "The day of the refund.")))
             },
             route(.removeOfflineRefund, "Removes the refund of an offline gift that was recorded last.") { _ in
-                .removeRefund
+                .removeLastRefund
             },
         ]
     }
 
-    private typealias ChangeReader = @Sendable (inout Body) -> OfflineGifts.Change
+    private typealias ChangeReader = @Sendable (inout Body) -> PaymentChange
+
+    private func apply(
+        _ change: PaymentChange,
+        to id: OfflineGiftID,
+        of organization: OrganizationID,
+        by user: UserID,
+        once key: RequestKey?
+    ) async throws -> IdempotentResult {
+        let target = OfflinePayments.Target(id, of: organization, among: .gifts)
+        return try await platform.offlinePayments.apply(change, to: target, by: user, once: key) {
+            guard let gift = $0.gift else { throw DomainError.notFound }
+            return OfflineGiftSchemas.gift.recorded(gift, status: 200)
+        }
+    }
 
     /// - Parameter organization: The name of the path parameter, which differs on pages.
     func receipt(organization: String = "id") -> Route {

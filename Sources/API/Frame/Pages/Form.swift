@@ -210,14 +210,14 @@ extension Form: MustacheParent {
         case "tickedFiles": return PageTemplates.read(tickedFiles)
         case "fileLimits": return fileBytesLimit.map(Self.fileLimits)
         case "problem": return faults.isEmpty && notice == nil ? nil : FormProblem(notice: notice, faults: faults)
-        default:
-            let faults = faults.filter { $0.name == name }.map(\.detail)
-            return FormField(
-                name: name,
-                value: values[name] ?? "",
-                error: faults.isEmpty ? nil : faults.joined(separator: " ")
-            )
+        default: return field(name)
         }
+    }
+
+    package func field(_ name: String) -> FormField {
+        let faults = faults.filter { $0.name == name }.map(\.detail)
+        let error = faults.isEmpty ? nil : faults.joined(separator: " ")
+        return FormField(name: name, value: values[name] ?? "", error: error)
     }
 }
 

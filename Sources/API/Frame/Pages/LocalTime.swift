@@ -56,7 +56,8 @@ extension Form {
 }
 
 extension Event {
+    /// The day in the organization's books.
     package func today(_ platform: Platform) -> CalendarDate {
-        TimeText.parts(platform.services.now, in: pageTimeZone).date
+        TimeText.parts(platform.services.now, in: PageScope.current.timeZone ?? details.timeZone).date
     }
 }

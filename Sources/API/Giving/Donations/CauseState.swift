@@ -85,6 +85,8 @@ final class CauseState: Sendable {
         }
 
         let gifts: [Row]
+        /// Refunded gifts are counted, and not listed.
+        let hasCount: Bool
     }
 
     /// The markup of the latest gifts. It names only the donors who asked for it.
@@ -100,6 +102,7 @@ final class CauseState: Sendable {
                 )
             }
         }
-        return DonorThanks.row(of: gifts) + PageTemplates.render("gift-rows", GiftRows(gifts: rows))
+        let view = GiftRows(gifts: rows, hasCount: totals.count + totals.offlineCount > 0)
+        return DonorThanks.row(of: gifts) + PageTemplates.render("gift-rows", view)
     }
 }

@@ -15,6 +15,8 @@ extension Platform {
 }
 
 extension ReceivedGift {
+    package var voidReason: String { offline?.payment.bouncedOn == nil ? "removed" : "bounced" }
+
     package static let erasedDonorText = "Deleted account"
 
     /// The donor, for organizers.
@@ -27,7 +29,7 @@ extension ReceivedGift {
 
     /// Why the organization has kept less than was given.
     package var returnsText: String? {
-        if isVoid { return "\(MoneyText.exact(money)), void" }
+        if isVoid { return "\(MoneyText.exact(money)), \(voidReason)" }
         return KeptAmount(money, ReturnedShare(refunded: refunded, chargedBack: chargedBack)).note
     }
 

@@ -8,7 +8,7 @@ internal import KVStore
 struct OfflineSalePages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
-    var routes: [PageRoute] { [PageRoute("/organize/{event}/offline-sales", for: .users, show: show, send: end)] }
+    var routes: [PageRoute] { [PageRoute("/organize/{event}/offline-sales", for: .users, show: show, send: open)] }
 
     private struct View: Sendable {
         struct Row: Sendable {
@@ -19,7 +19,7 @@ struct OfflineSalePages: OrganizerPageGroup {
             let amount: String
             let state: String
             let tone: String
-            let isKept: Bool
+            let link: String
         }
 
         let sales: [Row]
@@ -34,8 +34,9 @@ struct OfflineSalePages: OrganizerPageGroup {
         let due = all.filter(\.isDueBack)
         let rows = (due + all.filter { !$0.isDueBack }).map { listed in
             let sale = listed.sale
-            var (state, tone) = listed.isDueBack ? ("To return", "warn") : ("Received", "good")
-            if !sale.isKept { (state, tone) = (sale.isVoid ? "Void" : "Returned", "") }
+            let owed = MoneyText.exact(Money(listed.dueBack, event.currency))
+            let (state, tone) =
+                listed.isDueBack ? ("To refund: " + owed, "warn") : (sale.state, sale.isKept ? "good" : "")
             let details = [DonorsText.day(sale.date), sale.method.name, sale.reference].compactMap(\.self)
             return View.Row(
                 id: sale.id.description,
@@ -45,19 +46,27 @@ struct OfflineSalePages: OrganizerPageGroup {
                 amount: MoneyText.exact(sale.money),
                 state: state,
                 tone: tone,
-                isKept: sale.isKept
+                link: sale.pageLink
             )
         }
-        let sum = Money(due.reduce(0) { $0 + $1.sale.money.amount }, event.currency)
+        let sum = Money(due.reduce(0) { $0 + $1.dueBack }, event.currency)
         let view = View(sales: rows, dueBack: due.isEmpty ? nil : MoneyText.exact(sum))
         return .page("offline-sales", view, title: "Offline payments: " + event.details.name)
     }
 
-    @Sendable private func end(_ call: PageCall) async throws -> PageReply {
+    /// The form of earlier releases leads to the payment.
+    @Sendable private func open(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
         guard let id = call.form.text("sale").flatMap({ ReservationID($0) }) else { throw Problem.notFound() }
-        let ending: StaffOrders.Ending = call.form.text("step") == "void" ? .void : .returned(on: event.today(platform))
-        try await call.repeating { try await platform.staffOrders.end(id, of: event.id, as: ending, by: call.user()) }
-        return .redirect("/organize/\(event.id)/offline-sales")
+        return .redirect("/organizations/\(event.organizationID)/offline-payments/\(id)")
+    }
+}
+
+extension OfflineSale {
+    var pageLink: String { "/organizations/\(organization)/offline-payments/\(id)" }
+
+    var state: String {
+        if isVoid { return payment.bouncedOn == nil ? "Removed" : "Bounced" }
+        return payment.refunds.isEmpty ? "Received" : isKept ? "Partly refunded" : "Refunded"
     }
 }

@@ -79,6 +79,12 @@ struct SalePages: OrganizerPageGroup {
         let isChosen: Bool
     }
 
+    private struct PaymentRow: Sendable {
+        let state: String
+        let text: String
+        let link: String
+    }
+
     private struct One: Sendable {
         let event: String
         let who: String
@@ -94,7 +100,10 @@ struct SalePages: OrganizerPageGroup {
         let sign: String
         let id: String
         let isPaidOffline: Bool
-        let payments: [String]
+        let payments: [PaymentRow]
+        let dueBack: String?
+        /// Whether offline money can be recorded although nothing is due.
+        let mayBePaidLate: Bool
         let due: String?
         let payBy: String?
         let hasReceipt: Bool
@@ -132,13 +141,14 @@ struct SalePages: OrganizerPageGroup {
         let snapshot = try await platform.services.database.snapshot()
         let (returned, clock) = (sale.returns, EventTimeFormatter(event, platform.services.now))
         let (state, tone) = sale.label(at: platform.services.now)
+        let dueBack = sale.dueBack(at: event)
         let view = One(
             event: event.id.description,
             who: reservation.holderName(in: try await lookup.names([reservation.namedHolder])),
             state: state,
             tone: tone,
             when: clock.text(reservation.made),
-            total: MoneyText.exact(sale.price),
+            total: MoneyText.exact(reservation.isPricedOffline ? reservation.netPrice : sale.price),
             refunded: returned.refunded > 0 ? MoneyText.exact(reservation.refunded) : nil,
             chargedBack: returned.chargedBack > 0 ? MoneyText.exact(Money(returned.chargedBack, event.currency)) : nil,
             tickets: tickets,
@@ -148,10 +158,11 @@ struct SalePages: OrganizerPageGroup {
             id: reservation.id.description,
             isPaidOffline: reservation.paidOffline != nil,
             payments: sale.offlinePayments.map { payment in
-                let end = payment.isVoid ? ", void" : payment.returnedOn == nil ? "" : ", returned"
-                return "\(MoneyText.exact(payment.money)), \(payment.method.name), \(DonorsText.day(payment.date))"
-                    + end
+                let text = "\(MoneyText.exact(payment.money)), \(payment.method.name), \(DonorsText.day(payment.date))"
+                return PaymentRow(state: payment.state, text: text, link: payment.pageLink)
             },
+            dueBack: dueBack.amount > 0 ? MoneyText.exact(dueBack) : nil,
+            mayBePaidLate: !reservation.isUnpaid && reservation.isPricedOffline,
             due: reservation.isUnpaid ? MoneyText.exact(sale.due) : nil,
             payBy: reservation.staffOrder?.payBy.map { DonorsText.day(event.day(at: $0)) },
             hasReceipt: sale.hasReceipt,
@@ -204,12 +215,10 @@ struct SalePages: OrganizerPageGroup {
 }
 
 extension VisibleReservation {
-    /// The tickets that are refunded together: a single one, a table, or all of an order that is priced offline.
+    /// The tickets that are refunded together: a single one, or a table.
     fileprivate var refundUnits: [[Ticket]] {
         (tickets ?? []).map(\.ticket).reduce(into: []) { units, ticket in
-            if let last = units.last?.last,
-                reservation.isPricedOffline || ticket.group != nil && ticket.group == last.group
-            {
+            if let last = units.last?.last, ticket.group != nil, ticket.group == last.group {
                 units[units.count - 1].append(ticket)
             } else {
                 units.append([ticket])

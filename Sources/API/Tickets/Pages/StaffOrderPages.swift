@@ -103,11 +103,13 @@ struct StaffOrderPages: OrganizerPageGroup {
         let currency: String
         let back: String
         let isUnpaid: Bool
+        let issuesTickets: Bool
         let hasAddress: Bool
 
         init(_ order: Reservation) {
             who = order.holderName(in: [:])
-            total = MoneyText.short(order.isUnpaid ? order.due : order.total)
+            total = MoneyText.short(order.outstanding > 0 ? Money(order.outstanding, order.currency) : order.total)
+            issuesTickets = order.tickets.isEmpty
             currency = order.currency.code
             back = "/organize/\(order.event)/sales/\(order.id)"
             (isUnpaid, hasAddress) = (order.isUnpaid, !order.isKeptByStaff)
@@ -126,6 +128,7 @@ struct StaffOrderPages: OrganizerPageGroup {
         let (event, order) = try await order(call)
         var form = call.form
         form.suggest(event.today(platform).description, for: "date")
+        if order.isPricedOffline, order.outstanding == 0 { form.suggest("yes", for: "allowExcess") }
         return .page("staff-order-payment", PaymentView(order), title: "Record a payment", form: form)
     }
 
@@ -135,6 +138,7 @@ struct StaffOrderPages: OrganizerPageGroup {
             let method = form.required("method", "Payment method", .choice(OfflineSale.Method.self))
             var entry = Self.entry(&form, method, event)
             entry.isFinal = form.isTicked("final")
+            entry.allowsExcess = form.isTicked("allowExcess")
             return entry
         }
         let key = try call.formKey(for: .payStaffOrderOffline.with(order.id))

@@ -19,10 +19,12 @@ package struct StaffOrderRoutes: RouteGroup {
     }
 
     private let orders: StaffOrders
+    private let payments: OfflinePayments
 
     package init?(_ services: APIServices) {
         guard let platform = services.platform else { return nil }
         orders = platform.staffOrders
+        payments = platform.registry[OfflinePayments.self]
     }
 
     package var routes: [Route] { ofOrders + ofSales }
@@ -83,12 +85,8 @@ package struct StaffOrderRoutes: RouteGroup {
                 reply: .nothing,
                 problems: [.illegalTransition]
             ) { call in
-                try await orders.end(
-                    call.id("reservation"),
-                    of: call.id("event"),
-                    as: .returned(on: call.body),
-                    by: call.user()
-                )
+                let change = PaymentChange.refundRest(on: call.body)
+                try await payments.apply(change, to: call.id("reservation"), at: call.id("event"), by: call.user())
             },
             Route(
                 .post("/v1/events/{event}/offline-sales/{reservation}/void"),
@@ -98,7 +96,7 @@ package struct StaffOrderRoutes: RouteGroup {
                 reply: .nothing,
                 problems: [.illegalTransition]
             ) { call in
-                try await orders.end(call.id("reservation"), of: call.id("event"), as: .void, by: call.user())
+                try await payments.apply(.void, to: call.id("reservation"), at: call.id("event"), by: call.user())
             },
         ]
     }
@@ -163,6 +161,8 @@ package struct StaffOrderRoutes: RouteGroup {
         )
         let about = "Settles an unpaid order at any amount. Its price becomes what was paid."
         entry.isFinal = body.optional("final", .rareFlag, or: false, about)
+        let excess = "Accepts more than is due, also for a paid order. Staff must return the excess."
+        entry.allowsExcess = body.optional("allowExcess", .rareFlag, or: false, excess)
         return entry
     }
 
@@ -179,9 +179,10 @@ package struct StaffOrderRoutes: RouteGroup {
             .choice("method", OfflineSale.Method.allCases.map(\.name)) { $0.sale.method.name },
             .member("date", .date) { $0.sale.date }, .text("reference", .orAbsent) { $0.sale.reference },
             .date("returnedOn", .orAbsent) { $0.sale.returnedOn }, .flag("void") { $0.sale.isVoid },
-            .flag("dueBack", "Whether staff must return it, because the event or its tickets were cancelled.") {
+            .flag("dueBack", "Whether staff must return some, as when the event or tickets were cancelled.") {
                 $0.isDueBack
             },
+            .integer("amountDueBack") { $0.dueBack },
         ]
     )
 }

@@ -11,13 +11,13 @@ struct BookRule: VerificationRule {
         case .bookings:
             let booking: Booking = try item.record()
             // The rules for deposits and sales check their bookings.
-            if [.deposit, .tickets].contains(booking.lines.first?.kind) { return [] }
+            if booking.lines.first?.kind == .deposit || booking.lines.first?.isSale == true { return [] }
             // The gateway's movements have no record in the organization's bucket.
             if booking.lines.first?.asset == .online { return [] }
             if booking.lines.contains(where: { $0.kind == .giftAid }) { return [claim(of: booking)] }
             return [
                 gift(OfflineGiftID(booking.subject), of: booking.organization, "its booking") {
-                    Self.sum($0) == Self.sum(booking.lines.filter { !booking.isHistory($0) })
+                    Self.sum($0?.bookLines ?? []) == Self.sum(booking.lines.filter { !booking.isHistory($0) })
                 }
             ]
         case OfflineSale.table.declarations[0].table:
@@ -35,15 +35,14 @@ struct BookRule: VerificationRule {
                 Self.sum(booking.lines) == Self.sum(deposit.bookLines)
             }
             let gifts = (deposit.isCancelled ? [] : deposit.items).map { item in
-                let amount = item.returnedOn == nil ? item.amount : nil
                 guard item.isSale else {
                     return gift(item.gift, of: deposit.organization, "deposit \(deposit.id)") {
-                        $0.first?.money.amount == amount
+                        deposit.agrees(item, with: $0?.payment)
                     }
                 }
                 let key = OfflineSale.key(ReservationID(item.gift.rawValue), of: deposit.organization)
                 return Expectation("books", key, "an offline sale of deposit \(deposit.id)") { (sale: OfflineSale) in
-                    sale.bookLines.first?.money.amount == amount
+                    deposit.agrees(item, with: sale.payment)
                 }
             }
             return gifts + [booking]
@@ -63,17 +62,17 @@ struct BookRule: VerificationRule {
         }
     }
 
-    /// - Parameter holds: Gets the gift's lines; none if it is void or removed.
+    /// - Parameter holds: Gets nil if the gift is deleted.
     private func gift(
         _ id: OfflineGiftID,
         of organization: OrganizationID,
         _ other: String,
-        holds: @escaping ([BookLine]) -> Bool
+        holds: @escaping (OfflineGift?) -> Bool
     ) -> Expectation {
         let key = OfflineGift.key(id, of: organization)
         return Expectation("books", key) { entry in
             let gift = entry.flatMap { try? Stored<OfflineGift>($0, at: key.bytes).record }
-            return holds(gift?.bookLines ?? []) ? nil : "offline gift \(id) does not match \(other)"
+            return holds(gift) ? nil : "offline gift \(id) does not match \(other)"
         }
     }
 
@@ -93,7 +92,7 @@ struct BookingSumRule: VerificationRule {
         let lookup = Expectation("books", key) { [audit] entry in
             let gift = entry.flatMap { try? Stored<OfflineGift>($0, at: key.bytes).record }
             var sums = DailySums()
-            sums.add(booking, inPlaceOf: gift?.bookLines ?? [], sign: 1)
+            sums.add(booking, inPlaceOf: gift?.summedLines ?? [], sign: 1)
             audit.expect(sums, of: booking.organization)
             return nil
         }

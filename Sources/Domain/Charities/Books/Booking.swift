@@ -5,8 +5,8 @@ internal import KVStore
 /// The lines of a deposit, an offline sale, a Gift Aid claim, a movement of the gateway's account, or an offline gift
 /// whose record no longer determines them.
 ///
-/// Most offline gifts have none: their one line is derived from the record. A gift gets one if it is refunded, or if it
-/// is entered, changed or removed after its month was closed. It then takes the record's place in the books.
+/// Most offline gifts have none: their one line is derived from the record. A gift gets one if it is refunded, bounces,
+/// or is entered, changed or removed after its month was closed. It then takes the record's place in the books.
 struct Booking: Record, Hashable {
     let organization: OrganizationID
     let subject: UInt64
@@ -56,7 +56,8 @@ struct Booking: Record, Hashable {
         lines = try reader.records(3)
         isSummed = try reader.flag(ifPresent: 4) ?? false
         historyBefore = try reader.text(ifPresent: 5).flatMap { CalendarDate($0) }
-        if lines.contains(where: { $0.kind == .tickets }) { for index in lines.indices { lines[index].isSale = true } }
+        let isSale = try reader.flag(ifPresent: 6) ?? lines.contains { $0.kind == .tickets }
+        if isSale { for index in lines.indices { lines[index].isSale = true } }
     }
 
     func write(to writer: inout RecordWriter) {
@@ -65,5 +66,7 @@ struct Booking: Record, Hashable {
         writer.records(3, lines)
         writer.flag(4, isSummed ? true : nil)
         writer.text(5, historyBefore?.description)
+        // A sale that bounced on its own day has only its refunds left.
+        writer.flag(6, !lines.isEmpty && lines.allSatisfy(\.isTicketRefund) ? true : nil)
     }
 }

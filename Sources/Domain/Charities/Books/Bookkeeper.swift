@@ -22,7 +22,10 @@ final class Bookkeeper {
     }
 
     static func book(_ change: DonorBookChange, in txn: Transaction) async throws {
-        let changed = change.offlineGifts.filter { $0.old?.bookLines ?? [] != $0.new?.bookLines ?? [] }
+        let changed = change.offlineGifts.filter { old, new in
+            if old?.bookLines ?? [] != new?.bookLines ?? [] { return true }
+            return old?.summedLines ?? [] != new?.summedLines ?? []
+        }
         if changed.isEmpty { return }
         let keeper = try await Bookkeeper(of: change.organization, in: txn)
         for (old, new) in changed { try await keeper.book(new, replacing: old) }
@@ -40,12 +43,15 @@ final class Bookkeeper {
     }
 
     /// A sale always has a booking.
-    func book(_ sale: OfflineSale) async throws {
-        var lines = sale.bookLines
-        if sale.isVoid, let day = try await setReturned(true, OfflineGiftID(sale.id.rawValue)) {
-            lines = [sale.receiptLine, sale.receiptLine.reversed(on: day)]
-        }
-        try await book(lines, as: sale.id)
+    func book(_ sale: OfflineSale, replacing old: OfflineSale?) async throws {
+        let payment = try await updateDeposit(of: OfflineGiftID(sale.id.rawValue), from: old?.payment, to: sale.payment)
+        try await book(sale.bookLines(of: payment), as: sale.id)
+    }
+
+    /// Derives a gift's lines and its part of a deposit again.
+    func rebook(_ gift: OfflineGift) async throws {
+        try await book(gift, replacing: gift)
+        try await writeSums()
     }
 
     /// Replaces the lines of a subject that is no gift.
@@ -56,44 +62,38 @@ final class Bookkeeper {
 
     private func book(_ new: OfflineGift?, replacing old: OfflineGift?) async throws {
         guard let gift = new ?? old else { return }
-        let before = old?.bookLines ?? []
-        var after = new?.bookLines ?? []
-        if after.isEmpty, gift.asset == .undeposited, let day = try await setReturned(true, gift.id) {
-            after = before + before.map { $0.reversed(on: max(day, $0.date)) }
-        } else if old?.isVoid == true, gift.isDepositable {
-            _ = try await setReturned(false, gift.id)
-        }
-        let isClosed = lastClosed.map { gift.date <= $0 } ?? false
+        var payment = gift.payment
+        if new == nil { payment.status = .removed }
+        let lines = gift.bookLines(of: try await updateDeposit(of: gift.id, from: old?.payment, to: payment))
+        let derived = (old: old?.summedLines ?? [], new: new?.summedLines ?? [])
+        let isClosed = lastClosed.map { min(gift.date, old?.date ?? gift.date) <= $0 } ?? false
         // A gift whose refunds were taken back has a booking too, so only a new gift is known to have none.
-        let isPlain = after.count <= 1 && after.first?.kind != .refund
+        let isPlain = lines == derived.new && !lines.contains { $0.kind == .refund }
         if !isClosed, isPlain, try await old == nil ? true : stored(gift.id) == nil { return }
-        try await correct(
-            gift.id,
-            to: after,
-            derived: (before, new?.bookLines ?? []),
-            historyBefore: gift.historyBefore
-        )
+        try await correct(gift.id, to: lines, derived: derived, historyBefore: gift.historyBefore)
     }
 
-    /// A deposited gift that is voided has been at the bank, like a cheque that bounces. Undoing an import can take
-    /// that back.
+    /// Makes the deposit of a payment, if it has one, follow the payment.
     ///
-    /// - Returns: The day on which it leaves the bank again, or nil if it is in no deposit.
-    private func setReturned(_ isReturned: Bool, _ gift: OfflineGiftID) async throws -> CalendarDate? {
-        guard
-            let entry = try await txn.record(
-                DepositReference.self,
-                at: BookKeys.deposit(holding: gift, of: organization)
-            ),
-            let old = try await txn.record(Deposit.self, at: BookKeys.deposit(entry.record.id, of: organization))?
-                .record,
-            let index = old.items.firstIndex(where: { $0.gift == gift })
-        else { return nil }
-        var deposit = old
-        let today = try await txn.bookZone(of: organization).date(at: txn.now())
-        deposit.items[index].returnedOn = isReturned ? max(old.date, today) : nil
-        try await book(deposit, replacing: old)
-        return deposit.items[index].returnedOn
+    /// - Returns: The payment to book. Below feature level 6, a deposit's total cannot change, so a removed payment
+    ///   leaves the bank today.
+    private func updateDeposit(
+        of id: OfflineGiftID,
+        from old: OfflinePayment?,
+        to new: OfflinePayment
+    ) async throws -> OfflinePayment {
+        guard let old, old.method.account == .hand || new.method.account == .hand,
+            old.isVoid || new.isVoid || old.inHand != new.inHand,
+            let before = try await txn.deposit(holding: id, of: organization)
+        else { return new }
+        var (payment, deposit) = (new, before)
+        if payment.status == .removed, txn.level < .paymentMovements {
+            let today = try await txn.bookZone(of: organization).date(at: txn.now())
+            (payment.status, payment.refunds) = (.bounced(on: max(before.date, today)), [])
+        }
+        deposit.follow(payment, of: id)
+        if deposit != before { try await book(deposit, replacing: before) }
+        return payment
     }
 
     func stored(_ id: some Identifier) async throws -> Booking? {
@@ -123,49 +123,13 @@ final class Bookkeeper {
     }
 }
 
-extension OfflineGift.Method {
-    var asset: BookAccount {
-        switch self {
-        case .cash, .cheque: .undeposited
-        case .transfer: .bank
-        case .other: .elsewhere
-        }
-    }
-
-    /// The account that a refund is paid from.
-    var refundAsset: BookAccount { asset == .undeposited ? .bank : asset }
-}
-
-extension OfflineGift {
-    var asset: BookAccount { method.asset }
-
-    var bookLines: [BookLine] {
-        if isVoid { return [] }
-        var line = BookLine(.gift, money, in: asset, on: date)
-        (line.event, line.subject, line.method, line.reference) = (event, id.rawValue, method.name, reference)
-        let all = [line] + refunds.map { line.deducting($0.amount, as: .refund, from: method.refundAsset, on: $0.date) }
-        return all.filter { isBooked(on: $0.date) }
-    }
-}
-
-extension OfflineSale {
-    var asset: BookAccount { method == .transfer ? .bank : .undeposited }
-
-    fileprivate var receiptLine: BookLine {
-        var line = BookLine(.tickets, money, in: asset, on: date)
-        (line.event, line.subject, line.method, line.reference) = (event, id.rawValue, method.name, reference)
-        line.isSale = true
-        return line
-    }
-
-    var bookLines: [BookLine] {
-        if isVoid { return [] }
-        return [receiptLine]
-            + (returnedOn.map { [receiptLine.deducting(money.amount, as: .refund, from: .bank, on: $0)] } ?? [])
-    }
-}
-
 extension RecordView {
+    func deposit(holding id: OfflineGiftID, of organization: OrganizationID) async throws -> Deposit? {
+        let key = BookKeys.deposit(holding: id, of: organization)
+        guard let reference = try await record(DepositReference.self, at: key)?.record else { return nil }
+        return try await record(Deposit.self, at: BookKeys.deposit(reference.id, of: organization))?.record
+    }
+
     func bookZone(of organization: OrganizationID) async throws -> NamedTimeZone {
         NamedTimeZone(storedOrUTC: try await profile(of: organization)?.timeZone)
     }

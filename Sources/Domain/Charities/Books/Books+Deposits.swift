@@ -35,6 +35,19 @@ extension Books {
         return Page(items: gifts, places: found.places, next: found.next)
     }
 
+    /// Returns the cheques and cash among the last offline gifts before the first day of the books.
+    package func depositableHistory() async throws -> [ReceivedGift] {
+        let snapshot = try await snapshot()
+        guard let firstDay = try await snapshot.firstDayOfBooks(of: organization) else { return [] }
+        var filter = ReceivedGiftFilter()
+        (filter.source, filter.to) = (.offline, firstDay.adding(days: -1))
+        let reader = try await GiftReader(of: organization, in: snapshot, details: .donor)
+        return try await reader.page(filter, PageRequest(limit: Deposit.giftCounts.upperBound)).items.filter {
+            guard let gift = $0.offline, gift.isHistory, !gift.isVoid else { return false }
+            return Deposit.mayHold(gift.payment, olderThan: firstDay)
+        }
+    }
+
     /// Returns the cheques and cash for tickets that are in no deposit, latest first, with their payers' names.
     package func undepositedSales(limit: Int) async throws -> [(sale: OfflineSale, name: String?)] {
         let snapshot = try await snapshot()
@@ -50,9 +63,12 @@ extension Books {
         return try await snapshot.named(sales.map(\.record))
     }
 
+    /// A gift from shortly before the first day of the books enters them with its deposit.
+    ///
     /// - Throws: `invalid`, `already-deposited` or `upgrade-not-finished`.
     package func record(
         _ draft: Deposit.Draft,
+        offlineGifts: OfflineGifts,
         once key: RequestKey?,
         answer: (Deposit) -> RecordedResponse
     ) async throws -> IdempotentResult {
@@ -62,9 +78,15 @@ extension Books {
             let gifts = try await gifts(of: draft, in: txn)
             let today = try await txn.bookZone(of: organization).date(at: txn.now())
             // Without a time zone in the profile, it may be tomorrow where the organization is.
-            guard gifts.allSatisfy({ $0.date <= draft.date }), draft.date <= today.adding(days: 1) else {
+            guard gifts.allSatisfy({ $0.payment.date <= draft.date }), draft.date <= today.adding(days: 1) else {
                 throw DomainError.invalid("/date", "out-of-range", "must be a day from the latest gift to today")
             }
+            let history = gifts.filter { $0.historyBefore != nil }.map(\.id)
+            guard history.count <= Deposit.maxHistoryGifts else {
+                let rule = "must have at most \(Deposit.maxHistoryGifts) from before the first day of the books"
+                throw DomainError.invalid("/giftIds", "out-of-range", rule)
+            }
+            if !history.isEmpty { try await offlineGifts.applyFirstDay(nil, to: history, of: organization, in: txn) }
             let deposit = Deposit(id, draft, of: gifts, for: organization)
             try await save(deposit, replacing: nil, ActivityAction("deposit-recorded", "recorded a deposit"), in: txn)
             return answer(deposit)
@@ -93,11 +115,11 @@ extension Books {
 
     private func depositable(_ id: OfflineGiftID, in txn: Transaction) async throws -> Deposit.Undeposited? {
         if let gift = try await txn.record(OfflineGift.self, at: OfflineGift.key(id, of: organization))?.record {
-            return gift.isDepositable ? .init(id: id, date: gift.date, money: gift.money, isSale: false) : nil
+            return .init(id: id, payment: gift.payment, isSale: false, historyBefore: gift.historyBefore)
         }
         let key = OfflineSale.key(ReservationID(id.rawValue), of: organization)
-        guard let sale = try await txn.record(OfflineSale.self, at: key)?.record, sale.isDepositable else { return nil }
-        return .init(id: id, date: sale.date, money: sale.money, isSale: true)
+        guard let sale = try await txn.record(OfflineSale.self, at: key)?.record else { return nil }
+        return .init(id: id, payment: sale.payment, isSale: true)
     }
 
     private func gifts(of draft: Deposit.Draft, in txn: Transaction) async throws -> [Deposit.Undeposited] {
@@ -110,14 +132,14 @@ extension Books {
         }
         var gifts: [Deposit.Undeposited] = []
         for (index, id) in draft.gifts.enumerated() {
-            guard let gift = try await depositable(id, in: txn) else {
+            guard let gift = try await depositable(id, in: txn), gift.isInHand(on: draft.date) else {
                 throw DomainError.invalid(
                     "/giftIds/\(index)",
                     "unknown-gift",
-                    "must be the organization's cheque or cash, and neither void nor older than the books"
+                    "must be the organization's cheque or cash, and in hand on that day"
                 )
             }
-            guard gift.money.currency == (gifts.first ?? gift).money.currency else {
+            guard gift.payment.money.currency == (gifts.first ?? gift).payment.money.currency else {
                 throw DomainError.invalid(
                     "/giftIds/\(index)",
                     "currency-mismatch",
@@ -155,12 +177,4 @@ extension Snapshot {
         let orders = try await reservations(withIDs: sales.map { (id: $0.order, holder: $0.holder) })
         return zip(sales, orders).map { (sale: $0, name: $1?.company ?? $1?.statedName) }
     }
-}
-
-extension OfflineSale {
-    var isDepositable: Bool { asset == .undeposited && !isVoid }
-}
-
-extension OfflineGift {
-    var isDepositable: Bool { asset == .undeposited && !isVoid && !isHistory }
 }

@@ -67,7 +67,8 @@ struct Rebooking: Job {
                 for id in ids where try await txn.get(BookKeys.deposit(holding: id, of: organization).bytes) == nil {
                     free.append(id)
                 }
-                try await offlineGifts.applyFirstDay(to: free, of: organization, in: txn)
+                let current = try await txn.firstDayOfBooks(of: organization)
+                try await offlineGifts.applyFirstDay(current, to: free, of: organization, in: txn)
             }
         }
         return taken.count < outdated.count ? taken.last.map { page.places[$0] } : page.next

@@ -1,3 +1,4 @@
+internal import DomainCalendar
 package import DomainCore
 package import DomainDonors
 
@@ -10,6 +11,8 @@ package struct DepositID: Identifier {
 /// Cheques and cash that were paid in together, and are one line of the bank statement.
 package struct Deposit: Record, Hashable {
     package static let giftCounts = 1...200
+    /// Each is rebooked in the deposit's commit.
+    static let maxHistoryGifts = 40
     package static let referenceCharacters = 1...100
 
     package let id: DepositID
@@ -18,7 +21,7 @@ package struct Deposit: Record, Hashable {
     /// Such as the number of the paying-in slip.
     package internal(set) var reference: String?
     /// What was paid in, including items that were returned later.
-    package let total: Money
+    package private(set) var total: Money
     package internal(set) var items: [Item]
     package internal(set) var isCancelled = false
     package var unknownFields = UnknownFields()
@@ -26,13 +29,14 @@ package struct Deposit: Record, Hashable {
     package struct Item: Record, Hashable {
         /// For tickets, the id of their reservation.
         package let gift: OfflineGiftID
-        package let amount: Int64
+        /// See ``OfflinePayment/inHand``.
+        package fileprivate(set) var amount: Int64 = 0
         package let isSale: Bool
-        /// The day on which the gift was voided or removed.
+        /// The day on which the bank took it back.
         package internal(set) var returnedOn: CalendarDate?
         package var unknownFields = UnknownFields()
 
-        init(_ found: Undeposited) { (gift, amount, isSale) = (found.id, found.money.amount, found.isSale) }
+        init(_ found: Undeposited) { (gift, isSale) = (found.id, found.isSale) }
 
         package init(from reader: inout RecordReader) throws(RecordError) {
             gift = try reader.id(1)
@@ -64,9 +68,24 @@ package struct Deposit: Record, Hashable {
     /// The cheque or cash of an offline gift or an offline sale.
     struct Undeposited {
         let id: OfflineGiftID
-        let date: CalendarDate
-        let money: Money
+        let payment: OfflinePayment
         let isSale: Bool
+        /// See ``OfflineGift/historyBefore``.
+        var historyBefore: CalendarDate?
+
+        /// A deposit may be recorded late, after one of its cheques has bounced.
+        func isInHand(on day: CalendarDate) -> Bool {
+            if let historyBefore, day < historyBefore || !Deposit.mayHold(payment, olderThan: historyBefore) {
+                return false
+            }
+            return payment.inHand > 0 && day <= payment.bouncedOn ?? day
+                && !payment.refunds.contains { $0.isFromHand && $0.date > day }
+        }
+    }
+
+    /// Returns whether money from before the first day of the books may still have been in hand on that day.
+    package static func mayHold(_ payment: OfflinePayment, olderThan firstDay: CalendarDate) -> Bool {
+        payment.inHand > 0 && firstDay <= payment.date.adding(days: 366)
     }
 
     /// - Parameter gifts: At least one, in one currency.
@@ -74,8 +93,34 @@ package struct Deposit: Record, Hashable {
         self.id = id
         self.organization = organization
         (date, reference) = (draft.date, draft.reference)
-        total = Money(gifts.reduce(0) { $0 + $1.money.amount }, gifts[0].money.currency)
-        items = gifts.map { Item($0) }
+        (total, items) = (.zero(gifts[0].payment.money.currency), [])
+        for gift in gifts { add(gift) }
+    }
+
+    mutating func add(_ found: Undeposited) {
+        items.append(Item(found))
+        follow(found.payment, of: found.id)
+    }
+
+    /// Derives an item, and with it the total, from its payment.
+    mutating func follow(_ payment: OfflinePayment, of id: OfflineGiftID) {
+        guard let index = items.lastIndex(where: { $0.gift == id }) else { return }
+        total = Money(total.amount + payment.inHand - items[index].amount, total.currency)
+        items[index] = derived(items[index], from: payment)
+    }
+
+    /// - Parameter payment: Nil if it is deleted.
+    func agrees(_ item: Item, with payment: OfflinePayment?) -> Bool {
+        // Below feature level 6, a removed payment is booked as a bounce.
+        guard let payment, payment.status != .removed else { return item.amount == 0 || item.returnedOn != nil }
+        return item == derived(item, from: payment)
+    }
+
+    private func derived(_ old: Item, from payment: OfflinePayment) -> Item {
+        var item = old
+        item.amount = payment.inHand
+        item.returnedOn = item.amount > 0 ? payment.bouncedOn.map { max(date, $0) } : nil
+        return item
     }
 
     var bookLines: [BookLine] {

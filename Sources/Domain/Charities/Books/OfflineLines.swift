@@ -27,7 +27,7 @@ struct OfflineLines: Sendable {
         var all: [DailySum] = gifts.filter { !$0.isHistory }.map { sum in
             let key = BookTotals.Key(
                 kind: sum.isRefund ? .refund : .gift,
-                asset: sum.isRefund ? sum.method.refundAsset : sum.method.asset,
+                asset: BookAccount(sum.isRefund ? sum.method.finalAccount : sum.method.account),
                 isNegative: sum.isRefund,
                 currency: sum.money.currency,
                 event: sum.event
@@ -158,7 +158,7 @@ extension Booking {
             )
             var booking = old
             booking.isSummed = true
-            sums.add(booking, inPlaceOf: gift?.record.bookLines ?? [], sign: 1)
+            sums.add(booking, inPlaceOf: gift?.record.summedLines ?? [], sign: 1)
             try await txn.save(booking, replacing: old)
         }
         try await sums.apply(to: .bookingSums, of: organization, in: txn)

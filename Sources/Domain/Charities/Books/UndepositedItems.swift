@@ -23,19 +23,19 @@ struct UndepositedItems {
     /// - Parameter examining: After this many gifts the page ends, even if it is short or empty.
     func gifts(_ page: PageRequest, examining: Int) async throws -> Page<OfflineGift> {
         let reader = try await GiftReader(of: organization, in: snapshot, details: [])
-        return try await collect(page, examining: examining, amount: \.money.amount) {
+        return try await collect(page, examining: examining, amount: \.payment.inHand) {
             try await giftPage($0, reader)
         } others: {
-            try await salePage(Self.firstPage).items.map(\.money.amount)
+            try await salePage(Self.firstPage).items.map(\.payment.inHand)
         }
     }
 
     func sales(limit: Int) async throws -> [OfflineSale] {
-        try await collect(PageRequest(limit: limit), examining: .max, amount: \.money.amount) {
+        try await collect(PageRequest(limit: limit), examining: .max, amount: \.payment.inHand) {
             try await salePage($0)
         } others: {
             let reader = try await GiftReader(of: organization, in: snapshot, details: [])
-            return try await giftPage(Self.firstPage, reader).items.map(\.money.amount)
+            return try await giftPage(Self.firstPage, reader).items.map(\.payment.inHand)
         }.items
     }
 
@@ -73,12 +73,14 @@ struct UndepositedItems {
         filter.source = .offline
         let all = try await reader.page(filter, request)
         let gifts = Page(items: all.items.compactMap(\.offline), places: all.places, next: all.next)
-        return try await withoutDeposit(gifts) { $0.isDepositable ? $0.id : nil }
+        return try await withoutDeposit(gifts) { $0.payment.isDepositable && !$0.isHistory ? $0.id : nil }
     }
 
     private func salePage(_ request: PageRequest) async throws -> Page<OfflineSale> {
         let all = try await snapshot.records(OfflineSale.self, under: OfflineSale.keys(of: organization), request)
-        return try await withoutDeposit(all.map(\.record)) { $0.isDepositable ? OfflineGiftID($0.id.rawValue) : nil }
+        return try await withoutDeposit(all.map(\.record)) {
+            $0.payment.isDepositable ? OfflineGiftID($0.id.rawValue) : nil
+        }
     }
 
     /// - Parameter id: Returns nil for an item that cannot be deposited.

@@ -31,7 +31,7 @@ struct InvoiceWriter: Sendable {
         guard let sale = try await txn.reservation(id, of: holder), let billing = sale.billing ?? last?.billing else {
             return last
         }
-        let (now, total) = (try await txn.now(), Money(sale.price.amount - sale.refunded.amount, sale.currency))
+        let (now, total) = (try await txn.now(), sale.netPrice)
         guard sale.status == .paid, total.amount > 0 else {
             return try await cancel(last, for: nil, at: now, in: txn)
         }

@@ -150,7 +150,7 @@ struct ReceiptDrafter {
         if reservation.charge != reservation.total { draft.charge = reservation.charge.amount }
         var target = RegisterTarget(draft)
         // No document certifies money that is to be returned.
-        if sale.keepsMoney, reservation.isDueBack(at: event) {
+        if sale.keepsMoney, reservation.isDueBack(at: event) || sale.dueBack(at: event).amount > 0 {
             (target.isWithdrawn, target.issuesFirst) = (true, false)
         }
         return target

@@ -28,7 +28,7 @@ extension RecordView {
 }
 
 extension OfflineGifts {
-    /// Applies to gifts that are added from now on. ``applyFirstDay(to:of:in:)`` applies it to the others.
+    /// Applies to gifts that are added from now on. ``applyFirstDay(_:to:of:in:)`` applies it to others.
     package func setFirstDay(_ day: CalendarDate?, of organization: OrganizationID, in txn: Transaction) async throws {
         let key = DonorKeys.book(of: organization)
         var book = try await txn.record(ContactBook.self, at: key)?.record ?? ContactBook()
@@ -37,12 +37,12 @@ extension OfflineGifts {
     }
 
     package func applyFirstDay(
+        _ firstDay: CalendarDate?,
         to ids: [OfflineGiftID],
         of organization: OrganizationID,
         in txn: Transaction
     ) async throws {
         let book = try await DonorBook(of: organization, in: txn, context)
-        let firstDay = try await txn.firstDayOfBooks(of: organization)
         try await book.update(ids: ids) { $0.observe(firstDay: firstDay) }
         try await book.save()
     }

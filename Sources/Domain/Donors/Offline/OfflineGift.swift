@@ -1,4 +1,5 @@
 package import DomainCore
+internal import KVStore
 
 package struct OfflineGiftID: Identifier {
     package let rawValue: UInt64
@@ -8,22 +9,7 @@ package struct OfflineGiftID: Identifier {
 
 /// A gift that an organization received outside the platform. It counts in its event's ``OfflineTotal``.
 package struct OfflineGift: Record, Hashable {
-    /// The raw values are persisted.
-    package enum Method: UInt64, Hashable, Sendable, CaseIterable {
-        case cash = 1
-        case cheque = 2
-        case transfer = 3
-        case other = 4
-
-        package var name: String {
-            switch self {
-            case .cash: "cash"
-            case .cheque: "cheque"
-            case .transfer: "transfer"
-            case .other: "other"
-            }
-        }
-    }
+    package typealias Method = OfflinePayment.Method
 
     /// A million such gifts still fit into a counter.
     package static let maxAmount: Int64 = 1_000_000_000_000
@@ -35,17 +21,22 @@ package struct OfflineGift: Record, Hashable {
     package let id: OfflineGiftID
     package let organization: OrganizationID
     package internal(set) var event: EventID
-    package let money: Money
+    package private(set) var money: Money
     /// The day on which the organization received it; 1970 at the earliest.
-    package let date: CalendarDate
-    package let method: Method
+    package private(set) var date: CalendarDate
+    package private(set) var method: Method
     /// Its donor record, which may have been merged or deleted since. Nil for an anonymous gift.
     package internal(set) var contact: DonorID?
     /// A cheque's number, or the gift's id on another platform.
     package internal(set) var reference: String?
     package internal(set) var note: String?
     package let recordedAt: Instant
+    /// When its bounce or its removal was recorded.
     package internal(set) var voidedAt: Instant?
+    /// Counts only while it is void. Belongs to feature level 6.
+    private var bouncedOn: CalendarDate?
+    /// Whether staff have changed its receipt or its donor. Belongs to feature level 6.
+    package internal(set) var isCorrected = false
     package internal(set) var importID: GiftImportID?
     /// Whether it got a tax receipt, or was claimed for Gift Aid, before its import. Nil if nobody has said.
     package internal(set) var certifiedElsewhere: Bool?
@@ -68,6 +59,26 @@ package struct OfflineGift: Record, Hashable {
     package var refunded: Int64 { refunds.reduce(0) { $0 + $1.amount } }
     /// What the organization has kept.
     package var net: Money { Money(isVoid ? 0 : money.amount - refunded, money.currency) }
+
+    package var payment: OfflinePayment {
+        var payment = OfflinePayment(money, on: date, by: method, reference: reference)
+        payment.refunds = refunds
+        if isVoid { payment.status = bouncedOn.map { .bounced(on: $0) } ?? .removed }
+        return payment
+    }
+
+    mutating func setPayment(_ payment: OfflinePayment, at now: Instant) {
+        (money, date, method, reference) = (payment.money, payment.date, payment.method, payment.reference)
+        (refunds, bouncedOn) = (payment.refunds, payment.bouncedOn)
+        voidedAt = payment.isVoid ? voidedAt ?? now : nil
+    }
+
+    /// See ``OfflinePayment/void(at:)``.
+    mutating func void(at now: Instant, level: FeatureLevel) {
+        var voided = payment
+        voided.void(at: level)
+        setPayment(voided, at: now)
+    }
 
     init(
         _ id: OfflineGiftID,
@@ -113,6 +124,8 @@ package struct OfflineGift: Record, Hashable {
         historyBefore = try reader.text(ifPresent: 17).flatMap { CalendarDate($0) }
         terms = try reader.record(ifPresent: 20) ?? .plain
         certifiedElsewhere = try reader.flag(ifPresent: 21)
+        bouncedOn = try reader.text(ifPresent: 30).flatMap { CalendarDate($0) }
+        isCorrected = try reader.flag(ifPresent: 31) ?? false
         guard date.year >= 1970 else { throw RecordError("field 5 is before 1970") }
     }
 
@@ -136,6 +149,8 @@ package struct OfflineGift: Record, Hashable {
         writer.text(17, historyBefore?.description)
         writer.record(20, terms.isPlain ? nil : terms)
         writer.flag(21, certifiedElsewhere)
+        writer.text(30, isVoid ? bouncedOn?.description : nil)
+        writer.flag(31, isCorrected ? true : nil)
     }
 }
 

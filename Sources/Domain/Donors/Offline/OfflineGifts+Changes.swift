@@ -1,110 +1,67 @@
-internal import DomainAccounts
 package import DomainCore
 internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+package import KVStore
 
+/// Changes in the caller's transaction. Totals, books, receipts and promises follow them through ``DonorBook``.
 extension OfflineGifts {
-    /// A correction of a recorded gift. Totals, books, receipts and promises follow it, as they follow ``DonorBook``.
-    package enum Change: Hashable, Sendable {
-        case move(to: EventID)
-        /// The amount is in minor units.
-        case refund(Int64, on: CalendarDate)
-        /// Removes the refund that was recorded last.
-        case removeRefund
+    /// - Throws: ``DomainError`` `forbidden` for door staff, and `not-found` for anybody else who is no manager.
+    package func authorize(_ user: UserID, for organization: OrganizationID, in view: some RecordView) async throws {
+        try await context.authorize(user, for: organization, in: view)
     }
 
-    package static let maxRefunds = 20
-
-    /// - Throws: ``DomainError`` `invalid`, `illegal-transition`, `event-closed`, `balance-limit` or
-    ///   `upgrade-not-finished`.
-    package func apply(
-        _ change: Change,
-        to id: OfflineGiftID,
-        of organization: OrganizationID,
-        by user: UserID,
-        once key: RequestKey?,
-        answer: (OfflineGift) -> RecordedResponse
-    ) async throws -> IdempotentResult {
-        try await Requests(context.services).run(key, RequestSubject(.voidedOfflineGift, id)) { txn in
-            try await context.authorize(user, for: organization, in: txn)
-            guard txn.level >= .wholeBooks else { throw DomainError.upgradeNotFinished }
-            let book = try await DonorBook(of: organization, in: txn, context)
-            guard let old = try await txn.record(OfflineGift.self, at: DonorKeys.gift(id, of: organization))?.record
-            else { throw DomainError.notFound }
-            let new = try await changed(old, by: change, at: book.now, in: txn)
-            if new == old { return answer(old) }
-            try await book.update(ids: [id]) { ($0.event, $0.refunds) = (new.event, new.refunds) }
-            try await book.save()
-            let amount = new.event == old.event ? abs(new.refunded - old.refunded) : new.money.amount
-            try await context.services.recordActivity(
-                change.action,
-                by: user,
-                for: organization,
-                event: new.event,
-                subject: id.rawValue,
-                amount: Money(amount, new.money.currency),
-                in: txn
-            )
-            return answer(new)
-        } explaining: { reason, _ in
-            reason == .boundReached ? .offlineTotalLimit : nil
-        }
-    }
-
-    private func changed(
+    /// Replaces a gift's payment and, if given, its cause and its donor.
+    ///
+    /// - Parameter isDeposited: A deposited gift stays in the books whatever its day.
+    /// - Throws: ``DomainError`` `invalid`.
+    package func update(
         _ old: OfflineGift,
-        by change: Change,
-        at now: Instant,
+        to payment: OfflinePayment,
+        event: EventID?,
+        donor: DonorID?,
+        isDeposited: Bool,
         in txn: Transaction
-    ) async throws -> OfflineGift {
-        if old.isVoid { throw Self.conflict("The gift is void.") }
+    ) async throws {
+        let book = try await DonorBook(of: old.organization, in: txn, context)
         var gift = old
-        switch change {
-        case .move(let id):
-            if id == gift.event { break }
-            let event = try await context.eventForGifts(id, of: gift.organization, in: txn)
-            guard event.currency == gift.money.currency else {
-                let rule = "must be a cause in the gift's currency, \(gift.money.currency.code)"
+        gift.setPayment(payment, at: book.now)
+        if let event, event != old.event {
+            let currency = old.money.currency
+            guard try await context.event(event, of: old.organization, in: txn).currency == currency else {
+                let rule = "must be a cause in the gift's currency, \(currency.code)"
                 throw DomainError.invalid("/eventId", "currency-mismatch", rule)
             }
-            gift.event = id
-        case .refund(let amount, let day):
-            if gift.net.amount == 0 { throw Self.conflict("All of the gift has been refunded.") }
-            guard gift.refunds.count < Self.maxRefunds else {
-                throw Self.conflict(
-                    "A gift can have \(Self.maxRefunds) refunds. Remove the last, and record their sum."
-                )
-            }
-            var errors = ValidationErrorCollector()
-            if !(1...gift.net.amount).contains(amount) {
-                let rest = gift.net.text(in: .english)
-                errors.add("/amount", "out-of-range", "must be more than 0, and at most the remaining \(rest)")
-            }
-            if day < gift.date || !OfflineGiftEntry.isPlausible(day, at: now) {
-                errors.add("/date", "out-of-range", "must be a day from the gift's, \(gift.date), to today")
-            }
-            try errors.finish()
-            var refund = OfflineRefund(date: day, amount: amount, recordedAt: now)
-            refund.isByHand = true
-            gift.refunds.append(refund)
-        case .removeRefund:
-            guard gift.refunds.popLast() != nil else { throw Self.conflict("The gift has no refund.") }
+            gift.event = event
         }
-        return gift
-    }
-
-    private static func conflict(_ detail: String) -> DomainError {
-        DomainError(.conflict, "illegal-transition", detail)
+        if let donor, donor != old.contact {
+            try await book.prepareForGift(donor)
+            // The new donor has not agreed to be named in public.
+            (gift.contact, gift.showsName) = (donor, false)
+        }
+        if gift.date != old.date, !isDeposited {
+            gift.observe(firstDay: try await txn.firstDayOfBooks(of: old.organization))
+        }
+        if txn.level >= .paymentMovements, payment.differsInReceipt(from: old.payment) || gift.contact != old.contact {
+            gift.isCorrected = true
+        }
+        try await book.update(ids: [old.id]) { $0 = gift }
+        try await book.save()
     }
 }
 
-extension OfflineGifts.Change {
-    fileprivate var action: ActivityAction {
-        switch self {
-        case .move: ActivityAction("offline-gift-moved", "moved an offline gift to another cause")
-        case .refund: ActivityAction("offline-gift-refunded", "recorded a refund of an offline gift")
-        case .removeRefund: ActivityAction("offline-refund-removed", "removed a refund of an offline gift")
+extension DonorBook {
+    /// Loads the donor that a request's `contactId` names.
+    func prepareForGift(_ id: DonorID) async throws {
+        guard let donor = try await reader.donors([id])[0], donor.name != nil else {
+            throw DomainError.invalid("/contactId", "unknown-contact", "must be a donor of the organization")
         }
+        if donor.kind != .contact { try await prepare([donor]) }
+    }
+}
+
+extension Transaction {
+    /// Serializes this transaction with all changes of an organization's offline gifts. Their observers then find its
+    /// writes in ``DonorBookChange/snapshot``.
+    package func serializeWithGifts(of organization: OrganizationID) async throws {
+        try await touchContactBook(of: organization)
     }
 }

@@ -5,7 +5,7 @@ internal import DomainNotifications
 internal import DomainPayments
 package import KVStore
 
-/// Records and voids offline gifts.
+/// Records and changes offline gifts.
 package struct OfflineGifts: Sendable {
     let context: DonorContext
 
@@ -18,6 +18,8 @@ package struct OfflineGifts: Sendable {
         package var giver: UserID?
         /// Whether the donor gets the receipt by mail.
         package var sendsReceipt: Bool
+        /// Whether it joins a deposit at once, which keeps it in the books whatever its day.
+        package var isDeposited = false
 
         package init(event: EventID, entry: OfflineGiftEntry, contact: DonorID?, sendsReceipt: Bool) {
             self.event = event
@@ -27,8 +29,8 @@ package struct OfflineGifts: Sendable {
         }
     }
 
-    /// - Throws: ``DomainError`` `invalid`, `event-closed` for a cancelled event, `balance-limit`, or for the receipt
-    ///   `daily-limit-reached` and `no-mail-server`.
+    /// - Throws: ``DomainError`` `invalid`, `balance-limit`, or for the receipt `daily-limit-reached` and
+    ///   `no-mail-server`.
     package func record(
         _ draft: Draft,
         for organization: OrganizationID,
@@ -58,15 +60,11 @@ package struct OfflineGifts: Sendable {
         let now = try await txn.now()
         try draft.entry.validate(at: now)
         if !draft.entry.terms.isPlain, txn.level < .taxFacts { throw DomainError.upgradeNotFinished }
-        let event = try await context.eventForGifts(draft.event, of: organization, in: txn)
+        // Money may arrive after its event was closed or cancelled.
+        let event = try await context.event(draft.event, of: organization, in: txn)
         let book = try await DonorBook(of: organization, in: txn, context)
         try book.requireStorable(draft.entry.donor)
-        if let id = draft.contact {
-            guard let donor = try await book.reader.donors([id])[0], donor.name != nil else {
-                throw DomainError.invalid("/contactId", "unknown-contact", "must be a donor of the organization")
-            }
-            if donor.kind != .contact { try await book.prepare([donor]) }
-        }
+        if let id = draft.contact { try await book.prepareForGift(id) }
         var donor = draft.contact
         if let giver = draft.giver, let stated = draft.entry.donor, book.storesRecords {
             donor = try await book.reader.record(of: giver, named: stated.name)
@@ -84,6 +82,7 @@ package struct OfflineGifts: Sendable {
             at: now
         )
         let gift = try await book.add([(new, donor == nil ? draft.entry.donor : nil)])[0]
+        if draft.isDeposited { try await book.update(ids: [id]) { $0.observe(firstDay: nil) } }
         let contact = gift.contact.flatMap(book.reader.donor)
         try await book.save()
         if draft.sendsReceipt {
@@ -94,30 +93,6 @@ package struct OfflineGifts: Sendable {
         }
         try await conclude(.offlineGiftRecorded, gift, by: user, txn)
         return gift
-    }
-
-    /// Takes a gift out of all sums. It stays in the list, marked as void. Voiding it again changes nothing.
-    package func void(
-        _ id: OfflineGiftID,
-        of organization: OrganizationID,
-        by user: UserID,
-        once key: RequestKey?,
-        answer: (OfflineGift) -> RecordedResponse
-    ) async throws -> IdempotentResult {
-        try context.requireLevel()
-        return try await Requests(context.services).run(key, RequestSubject(.voidedOfflineGift, id)) { txn in
-            try await context.authorize(user, for: organization, in: txn)
-            let key = DonorKeys.gift(id, of: organization)
-            guard let old = try await txn.record(OfflineGift.self, at: key)?.record else { throw DomainError.notFound }
-            if old.isVoid { return answer(old) }
-            let book = try await DonorBook(of: organization, in: txn, context)
-            guard let gift = try await book.update(ids: [id], { $0.voidedAt = book.now }).first else {
-                throw DomainError.notFound
-            }
-            try await book.save()
-            try await conclude(.offlineGiftVoided, gift, by: user, txn)
-            return answer(gift)
-        }
     }
 
     /// Corrects how much of a gift is deductible. Its receipt is replaced, and its statement cancelled. Idempotent.
@@ -222,7 +197,7 @@ extension Snapshot {
 }
 
 extension DonorContext {
-    /// Returns an event that may get offline gifts. A closed one may, because cheques arrive late.
+    /// Returns an event that gifts may be imported to. A closed one may, because cheques arrive late.
     func eventForGifts(_ id: EventID, of organization: OrganizationID, in view: some RecordView) async throws -> Event {
         let event = try await event(id, of: organization, in: view)
         guard event.status != .cancelled else {
@@ -240,7 +215,7 @@ extension ActivityAction {
 }
 
 extension DomainError {
-    static let offlineTotalLimit = DomainError(
+    package static let offlineTotalLimit = DomainError(
         .conflict,
         "balance-limit",
         "The event's offline total would be too large."

@@ -138,7 +138,8 @@ final class DonorBook {
         }
         // An import is checked against the limit before it starts, and must not fail halfway.
         let isLimited = gifts.contains { old, new in
-            old.map { $0.event != new?.event ?? $0.event } ?? (new?.importID == nil)
+            guard let old, let new else { return old == nil && new?.importID == nil }
+            return new.event != old.event || new.importID == nil && new.net.amount > old.net.amount
         }
         let isColocated = txn.level >= .colocatedGifts
         for (event, total) in totals.sorted(by: { $0.key < $1.key }) {

@@ -1,4 +1,5 @@
 internal import DomainAccounts
+internal import DomainCalendar
 internal import DomainCore
 internal import DomainLedger
 internal import DomainPayments
@@ -8,7 +9,8 @@ internal import KVStore
 extension RowBuilder {
     mutating func tickets(
         _ entries: [EntryPage.Entry],
-        of event: EventSummary
+        of event: EventSummary,
+        in zone: NamedTimeZone
     ) async throws(TransactionError) -> [[QueryValue]] {
         let tickets = try entries.records(of: Ticket.self)
         let hasReturns = (needs(.returned) || needs(.paidBack)) && (event.hasRefunds || event.hasChargebacks)
@@ -18,13 +20,18 @@ extension RowBuilder {
         {
             reservations = try await snapshot.reservations(of: tickets)
         }
-        let times = needs(.at) ? try await saleTimes(of: reservations) : [:]
+        var times = needs(.at) ? try await saleTimes(of: reservations) : [:]
         let returned = hasReturns ? try await returnedAmounts(of: reservations, to: event) : [:]
         let types = needs(.type) ? try await typeNames(tickets.map(\.type).withoutDuplicates(), of: event.id) : [:]
         let sales = Dictionary(uniqueKeysWithValues: reservations.map { ($0.id, $0) })
-        let ordered = needs(.paid) || needs(.paidBack) ? reservations.filter(\.isPricedOffline) : []
+        let ordered = [.at, .paid, .paidBack].contains(where: needs) ? reservations.filter(\.isPricedOffline) : []
         let offline = try await snapshot.sales(ordered, of: event.id, by: event.organization)
         let orders = Dictionary(uniqueKeysWithValues: offline.map { ($0.reservation.id, $0) })
+        for sale in offline {
+            // Like an offline gift, a payment that was entered late counts from the start of its day.
+            guard let day = sale.offlinePayments.filter({ !$0.isVoid }).map(\.date).min() else { continue }
+            if day != zone.date(at: sale.reservation.made) { times[sale.reservation.id] = zone.startOfDay(day) }
+        }
         let named = tickets.map { ticket in sales[ticket.reservation].map { ticket.namedHolder(soldBy: $0) } }
         let holders = needs(.holder) ? try await names(of: named) : []
         return rows(for: tickets.indices, of: event) { index, field in

@@ -113,7 +113,7 @@ struct TableReader: Sendable {
         switch (section, table) {
         case (.meeting(let meeting, let event), _): try await builder.answers(entries, to: meeting, of: event)
         case (.orders(let events), _): try await builder.orders(entries, events: events)
-        case (.event(let event), .tickets): try await builder.tickets(entries, of: event)
+        case (.event(let event), .tickets): try await builder.tickets(entries, of: event, in: zone)
         case (.event(let event), .refunds): try await builder.refunds(entries, of: event)
         case (.event(let event), .movements): try await builder.movements(entries, of: event)
         case (.event(let event), _): try await builder.gifts(entries, of: event, in: table, giftScan())

@@ -2,13 +2,21 @@ package import DomainCore
 
 /// A payment for a staff order that the organization received itself. It is in its books, and not in the ledger.
 package struct OfflineSale: Record, Hashable {
-    /// The raw values are persisted.
+    /// The methods that can pay an order. The raw values are those of ``OfflinePayment/Method``.
     package enum Method: UInt64, Hashable, Sendable, CaseIterable {
         case cash = 1
         case cheque = 2
         case transfer = 3
 
         package var name: String { "\(self)" }
+
+        fileprivate var general: OfflinePayment.Method {
+            switch self {
+            case .cash: .cash
+            case .cheque: .cheque
+            case .transfer: .transfer
+            }
+        }
     }
 
     /// A payment as staff describe it.
@@ -23,6 +31,8 @@ package struct OfflineSale: Record, Hashable {
         let reference: String?
         /// Whether it settles an unpaid order at any amount.
         package var isFinal = false
+        /// Whether it may be more than is due. Staff must then return the excess. Needs feature level 6.
+        package var allowsExcess = false
 
         package init(amount: Int64?, method: Method, date: CalendarDate, reference: String?) {
             self.amount = amount
@@ -38,20 +48,24 @@ package struct OfflineSale: Record, Hashable {
     package let holder: UserID
     package let event: EventID
     package let organization: OrganizationID
-    package let money: Money
-    package let method: Method
-    package let date: CalendarDate
-    package internal(set) var reference: String?
-    /// The day on which staff gave the money back.
-    package internal(set) var returnedOn: CalendarDate?
-    /// Whether the money never arrived: the entry was a mistake, or the cheque bounced.
-    package internal(set) var isVoid = false
+    package internal(set) var payment: OfflinePayment
+    /// The price that this payment has set for its order, in minor units. Belongs to feature level 6.
+    package internal(set) var agreedPrice: Int64?
+    /// Whether its receipt was changed. Belongs to feature level 6.
+    package internal(set) var isCorrected = false
     /// Whether ``OfflineSaleSums`` includes it. Belongs to feature level 5.
     var isCounted = false
     package var unknownFields = UnknownFields()
 
-    /// Whether the organization still has the money.
-    package var isKept: Bool { returnedOn == nil && !isVoid }
+    package var money: Money { payment.money }
+    package var method: OfflinePayment.Method { payment.method }
+    package var date: CalendarDate { payment.date }
+    package var reference: String? { payment.reference }
+    package var isVoid: Bool { payment.isVoid }
+    /// Whether the organization still has some of the money.
+    package var isKept: Bool { payment.net.amount > 0 }
+    /// The day on which staff gave the last of the money back.
+    package var returnedOn: CalendarDate? { payment.refunded < money.amount ? nil : payment.refunds.map(\.date).max() }
 
     /// - Parameter held: An unpaid order, or a hold at its full price.
     init(
@@ -62,7 +76,7 @@ package struct OfflineSale: Record, Hashable {
         at now: Instant
     ) throws(DomainError) {
         var errors = ValidationErrorCollector()
-        let amount = entry.amount ?? (held.isUnpaid ? held.due : held.total).amount
+        let amount = entry.amount ?? (held.isSold ? held.outstanding : held.total.amount)
         if !Entry.amounts.contains(amount) {
             errors.add("/amount", "out-of-range", "must be from 1 to \(Entry.amounts.upperBound) minor units")
         }
@@ -76,10 +90,8 @@ package struct OfflineSale: Record, Hashable {
         holder = held.holder
         event = held.event
         self.organization = organization
-        money = Money(amount, held.currency)
-        method = entry.method
-        date = entry.date
-        reference = entry.reference
+        let money = Money(amount, held.currency)
+        payment = OfflinePayment(money, on: entry.date, by: entry.method.general, reference: entry.reference)
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
@@ -87,15 +99,24 @@ package struct OfflineSale: Record, Hashable {
         holder = try reader.id(2)
         event = try reader.id(3)
         organization = try reader.id(4)
-        money = try reader.money(5)
-        method = try reader.choice(6)
+        let money = try reader.money(5)
+        let method: OfflinePayment.Method = try reader.choice(6)
         guard let day = CalendarDate(try reader.text(7)) else { throw RecordError("field 7 is not a date") }
-        date = day
-        reference = try reader.text(ifPresent: 8)
-        returnedOn = try reader.text(ifPresent: 9).flatMap { CalendarDate($0) }
-        isVoid = try reader.flag(ifPresent: 10) ?? false
+        payment = OfflinePayment(money, on: day, by: method, reference: try reader.text(ifPresent: 8))
+        let returnedOn = try reader.text(ifPresent: 9).flatMap { CalendarDate($0) }
+        let isVoid = try reader.flag(ifPresent: 10) ?? false
         order = try reader.id(ifPresent: 11) ?? id
         isCounted = try reader.flag(ifPresent: 12) ?? false
+        payment.refunds = try reader.records(13)
+        let bouncedOn = try reader.text(ifPresent: 14).flatMap { CalendarDate($0) }
+        agreedPrice = try reader.signed(ifPresent: 15)
+        isCorrected = try reader.flag(ifPresent: 16) ?? false
+        if isVoid { payment.status = bouncedOn.map { .bounced(on: $0) } ?? .removed }
+        if let returnedOn {
+            var refund = OfflineRefund(date: returnedOn, amount: money.amount, recordedAt: Instant(milliseconds: 0))
+            refund.isByHand = true
+            payment.refunds = [refund]
+        }
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -107,10 +128,16 @@ package struct OfflineSale: Record, Hashable {
         writer.choice(6, method)
         writer.text(7, date.description)
         writer.text(8, reference)
-        writer.text(9, returnedOn?.description)
+        // Feature level 4 has only this kind of refund.
+        let whole = payment.refunds.first { $0.amount == money.amount && !$0.isFromHand && !$0.isDueAgain }
+        writer.text(9, whole?.date.description)
         writer.flag(10, isVoid ? true : nil)
         writer.id(11, order == id ? nil : order)
         writer.flag(12, isCounted ? true : nil)
+        writer.records(13, whole == nil ? payment.refunds : [])
+        writer.text(14, payment.bouncedOn?.description)
+        writer.signed(15, agreedPrice)
+        writer.flag(16, isCorrected ? true : nil)
     }
 }
 
@@ -150,5 +177,7 @@ extension OfflineSale: TableRecord {
 
 extension CalendarDate {
     /// Tomorrow in UTC counts, because it is today in some time zones.
-    func hasBegun(at now: Instant) -> Bool { (0...Int(now.milliseconds / 86_400_000) + 1).contains(daysSince1970) }
+    package func hasBegun(at now: Instant) -> Bool {
+        (0...Int(now.milliseconds / 86_400_000) + 1).contains(daysSince1970)
+    }
 }

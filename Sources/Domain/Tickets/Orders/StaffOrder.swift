@@ -27,10 +27,10 @@ package struct StaffOrder: Record, Hashable {
     var name: String?
     /// The sum of all offline payments in minor units, including void and returned ones.
     package internal(set) var paidOffline: Int64?
-    /// The price in minor units, if the order is or was unpaid while it had tickets. This field and the following ones
+    /// The price in minor units, unless it is the amount of the only payment. This field and the following ones
     /// belong to feature level 5.
     var price: Int64?
-    /// Set together with ``price``.
+    /// Set once the order is unpaid.
     package internal(set) var payBy: Instant?
     /// Whether staff have been notified that ``payBy`` has passed.
     var isReportedOverdue = false
@@ -43,12 +43,28 @@ package struct StaffOrder: Record, Hashable {
     /// The card payment of an unpaid order and its transfer, until the gateway decides.
     var pendingPayment: PaymentID?
     var pendingSale: TransferID?
+    /// The refunds that are due again, and those that lower the price. Both belong to feature level 6.
+    private var dueAgain: Int64 = 0
+    private(set) var waived: Int64 = 0
     package var unknownFields = UnknownFields()
 
     /// The offline money that has arrived, in minor units.
     var received: Int64 { (paidOffline ?? 0) - voided }
 
+    /// The part of ``received`` that counts towards the price.
+    var credited: Int64 { received - dueAgain }
+
     init(name: String?) { self.name = name }
+
+    /// Derives the sums from all payments of the order.
+    mutating func addUp(_ payments: [OfflinePayment], at level: FeatureLevel) {
+        paidOffline = payments.reduce(0) { $0 + $1.money.amount }
+        voided = payments.filter(\.isVoid).reduce(0) { $0 + $1.money.amount }
+        guard level >= .paymentMovements else { return }
+        let refunds = payments.filter { $0.status != .removed }.flatMap(\.refunds)
+        dueAgain = refunds.filter(\.isDueAgain).reduce(0) { $0 + $1.amount }
+        waived = refunds.reduce(0) { $0 + $1.amount } - dueAgain
+    }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         name = try reader.text(ifPresent: 1)
@@ -61,6 +77,8 @@ package struct StaffOrder: Record, Hashable {
         blocked = try reader.signed(ifPresent: 8) ?? 0
         pendingPayment = try reader.id(ifPresent: 9)
         pendingSale = try reader.id(ifPresent: 10)
+        dueAgain = try reader.signed(ifPresent: 11) ?? 0
+        waived = try reader.signed(ifPresent: 12) ?? 0
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -74,6 +92,8 @@ package struct StaffOrder: Record, Hashable {
         writer.signed(8, blocked == 0 ? nil : blocked)
         writer.id(9, pendingPayment)
         writer.id(10, pendingSale)
+        writer.signed(11, dueAgain == 0 ? nil : dueAgain)
+        writer.signed(12, waived == 0 ? nil : waived)
     }
 }
 
@@ -102,7 +122,8 @@ extension Transaction {
         if let order = ended.staffOrder, order.blocked > 0, order.received == 0, !ended.isSold || ended.sale == nil,
             let item = ended.items.first, var type = try await ticketType(item.type, of: ended.event)
         {
-            let count = min(order.blocked, (places[item.type] ?? 0) / item.admits)
+            let refilled = Int64(ended.refunds.flatMap(\.tickets).count) / item.admits
+            let count = min(max(0, order.blocked - refilled), (places[item.type] ?? 0) / item.admits)
             type.details.blocked += count
             places[item.type]? -= count * item.admits
             put(type, at: TicketKeys.type(item.type, of: ended.event))

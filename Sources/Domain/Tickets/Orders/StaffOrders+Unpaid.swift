@@ -3,9 +3,8 @@ package import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-/// Billing details, and the payments and reminders of orders that have tickets but are not paid in full.
+/// Billing details, and the reminders of orders that have tickets but are not paid in full.
 extension StaffOrders {
-    private static let maxPayments = 50
     private static let maxChangesByBuyer: UInt64 = 5
 
     /// Sets the recipient of a sale's invoice, for its holder or an organizer. A sale gets its invoice at once, and a
@@ -77,41 +76,6 @@ extension StaffOrders {
     func issueInvoice(of sale: Reservation, in txn: Transaction) async throws {
         guard sale.billing != nil, sale.isPricedSale else { return }
         for observer in observers { try await observer.billingChanged(of: sale, services, in: txn) }
-    }
-
-    /// - Parameter newID: The id of the payment, unless it is the first.
-    func pay(
-        _ old: Reservation,
-        _ entry: OfflineSale.Entry,
-        _ newID: ReservationID,
-        of event: Event,
-        _ user: UserID,
-        _ txn: Transaction
-    ) async throws -> VisibleReservation {
-        try old.requireNoPendingPayment()
-        guard var terms = old.staffOrder else { throw DomainError.notFound }
-        let id = terms.paidOffline == nil ? old.id : newID
-        let sale = try await OfflineSale(entry, id: id, for: old, of: event.organizationID, at: txn.now())
-        guard entry.isFinal || sale.money.amount <= old.due.amount else {
-            throw DomainError.invalid(
-                "/amount",
-                "out-of-range",
-                "must be at most what is due: record the rest as a gift"
-            )
-        }
-        guard terms.laterPayments.count < Self.maxPayments else {
-            throw DomainError.invalid("/amount", "too-many", "cannot be recorded: the order has too many payments")
-        }
-        try await save(sale, replacing: nil, in: txn)
-        terms.paidOffline = (terms.paidOffline ?? 0) + sale.money.amount
-        if id != old.id { terms.laterPayments.append(id) }
-        if entry.isFinal { terms.price = terms.received }
-        var order = old
-        order.staffOrder = terms
-        try await txn.save(order, replacing: old)
-        if !order.isUnpaid { try order.announcePayment(by: user, at: services.now, in: txn) }
-        try await log(.offlineSaleRecorded, order, amount: sale.money, of: event, by: user, in: txn)
-        return VisibleReservation(order)
     }
 }
 

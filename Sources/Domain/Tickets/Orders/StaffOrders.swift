@@ -122,13 +122,15 @@ package struct StaffOrders: Sendable {
         let homes = Array(repeating: Home(of: known.event), count: Int(known.places))
         let tickets = try await services.ids.mint(at: homes).sorted().map { TicketID($0) }
         return try await Requests(services).run(key, .init(.reservationChange, id)) { txn in
-            let event = try await sellingEvent(known.event, for: key.caller, in: txn)
             guard let held = try await txn.reservation(id, of: known.holder) else { throw DomainError.notFound }
-            if held.isUnpaid {
-                return answer(
-                    try await pay(held, entry, ReservationID(tickets[0].rawValue), of: event, key.caller, txn)
-                )
+            if held.outstanding > 0 || entry.allowsExcess && held.isSold && held.isPricedOffline {
+                let event = try await context.event(held.event, organizedBy: key.caller, or: .notFound, in: txn)
+                let newID = ReservationID(tickets[0].rawValue)
+                let sale = try await addPayment(entry, to: held, newID: newID, by: key.caller, in: txn)
+                try await log(.offlineSaleRecorded, held, amount: sale.money, of: event, by: key.caller, in: txn)
+                return answer(VisibleReservation(try await txn.reservation(id, of: known.holder) ?? held))
             }
+            let event = try await sellingEvent(known.event, for: key.caller, in: txn)
             try held.requireHold(at: try await txn.now())
             return answer(try await issue(held, replacing: held, tickets, entry, of: event, by: key.caller, in: txn))
         }
@@ -247,7 +249,7 @@ package struct StaffOrders: Sendable {
 
     func save(_ sale: OfflineSale, replacing old: OfflineSale?, in txn: Transaction) async throws {
         try await txn.saveAndCount(sale, replacing: old)
-        for observer in observers { try await observer.offlineSaleChanged(sale, in: txn) }
+        for observer in observers { try await observer.offlineSaleChanged(sale, from: old, in: txn) }
     }
 }
 

@@ -10,7 +10,7 @@ internal import KVStore
 /// ``StaffOrder``. Success turns the order into an ordinary card sale.
 extension Reservation {
     /// Whether it is unpaid and can still be paid by card, which pays the whole price or nothing.
-    package var acceptsCard: Bool { isUnpaid && paidOffline == nil && holder.isGuest }
+    package var acceptsCard: Bool { isUnpaid && paidOffline == nil && refunds.isEmpty && holder.isGuest }
 
     package var hasPendingPayment: Bool { staffOrder?.pendingPayment != nil }
 

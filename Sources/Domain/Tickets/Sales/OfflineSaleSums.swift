@@ -12,7 +12,7 @@ package struct TicketIncome: Hashable, Sendable {
     package var total: Money { Money(online.amount &+ offline.amount, online.currency) }
 }
 
-/// Counters of an event's offline ticket money, in all and by day. A return is deducted on its own day.
+/// Counters of an event's offline ticket money, in all and by day. Each movement counts on its own day.
 ///
 /// They include the sales with ``OfflineSale/isCounted``. Until the backfill has marked all, readers add up the sales.
 enum OfflineSaleSums {
@@ -38,13 +38,9 @@ enum OfflineSaleSums {
 }
 
 extension OfflineSale {
-    fileprivate var movements: [(day: CalendarDate, amount: Int64)] {
-        isVoid ? [] : [(date, money.amount)] + (returnedOn.map { [($0, -money.amount)] } ?? [])
-    }
-
     fileprivate var counts: [(key: DomainKey, amount: Int64)] {
-        (isCounted ? movements : []).flatMap { day, amount in
-            [(OfflineSaleSums.key(of: event), amount), (OfflineSaleSums.key(of: event, on: day), amount)]
+        (isCounted ? payment.movements : []).flatMap { movement in
+            [nil, movement.date].map { (key: OfflineSaleSums.key(of: event, on: $0), amount: movement.amount) }
         }
     }
 }
@@ -80,7 +76,7 @@ extension Snapshot {
         guard try await state(of: OfflineSaleSums.backfill) == .readable else {
             for try await sale in all(OfflineSale.ofEvent, under: OfflineSale.list(of: event.id, event.organizationID))
             {
-                for (day, amount) in sale.record.movements { days[day, default: 0] &+= amount }
+                for movement in sale.record.payment.movements { days[movement.date, default: 0] &+= movement.amount }
             }
             return days
         }

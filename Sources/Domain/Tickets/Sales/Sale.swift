@@ -24,11 +24,27 @@ package struct Sale: Sendable {
     /// The part of ``paid`` that was refunded, charged back or returned by staff.
     package var returned: Money {
         let online = min(reservation.total.amount, returns.refunded + returns.chargedBack)
-        let offline = offlinePayments.reduce(0) { $0 + ($1.returnedOn == nil ? 0 : $1.money.amount) }
+        let offline = offlinePayments.reduce(0) { $0 + ($1.payment.status == .removed ? 0 : $1.payment.refunded) }
         return Money(online + offline, reservation.currency)
     }
 
-    package var hasReceipt: Bool { price.amount > 0 && paid.amount >= price.amount }
+    package var hasReceipt: Bool {
+        guard reservation.isPricedOffline else { return price.amount > 0 && paid.amount >= price.amount }
+        return paid.amount > 0 && reservation.outstanding == 0
+    }
+
+    /// Returns the offline money that staff must give back, because places were cancelled or too much has arrived.
+    package func dueBack(at event: Event) -> Money {
+        guard reservation.isPricedOffline else { return .zero(reservation.currency) }
+        let earned = reservation.isDueBack(at: event) ? 0 : reservation.priceOfRemainingPlaces
+        return Money(max(0, paid.amount - returned.amount - earned), reservation.currency)
+    }
+
+    /// Returns one payment's part of ``dueBack(at:)``, in minor units. The latest payments go back first.
+    package func dueBack(of id: ReservationID, at event: Event) -> Int64 {
+        let nets = offlinePayments.drop { $0.id != id }.map(\.payment.net.amount)
+        return max(0, min(nets.first ?? 0, nets.dropFirst().reduce(dueBack(at: event).amount, -)))
+    }
 
     /// Whether some of its money has not gone back.
     package var keepsMoney: Bool { returned.amount < paid.amount }
@@ -57,16 +73,11 @@ extension Reservation {
     package var price: Money { Money(staffOrder?.price ?? staffOrder?.paidOffline ?? total.amount, currency) }
 
     /// What is still to pay for tickets that have been issued.
-    package var due: Money {
-        guard status == .paid, sale == nil, let order = staffOrder, let price = order.price else {
-            return .zero(currency)
-        }
-        return Money(max(0, price - order.received), currency)
-    }
+    package var due: Money { Money(status == .paid ? outstanding : 0, currency) }
 
     package var isUnpaid: Bool { due.amount > 0 }
 
-    /// Whether its money is, or is expected, outside the ledger. Such an order is cancelled as a whole.
+    /// Whether its money is, or is expected, outside the ledger.
     package var isPricedOffline: Bool { total.amount == 0 && price.amount > 0 }
 
     /// Whether a cancellation entitles the buyer to all money that has not gone back yet. Offline money waits for staff,
@@ -105,7 +116,7 @@ extension Snapshot {
         of event: EventID,
         by organization: OrganizationID
     ) async throws(TransactionError) -> [Sale] {
-        let ids = reservations.map { $0.paidOffline == nil ? [] : [$0.id] + ($0.staffOrder?.laterPayments ?? []) }
+        let ids = reservations.map(\.offlinePaymentIDs)
         let keys = ids.joined().map { OfflineSale.key($0, of: organization) }
         let found: [Stored<OfflineSale>] = keys.isEmpty ? [] : try await records(at: keys)
         let returns = try await returns(of: reservations, at: event)

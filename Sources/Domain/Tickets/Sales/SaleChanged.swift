@@ -3,8 +3,8 @@ package import KVStore
 
 /// The capability that books sales, and issues their receipts and invoices.
 package protocol SaleObserver: Capability {
-    /// Runs in the transaction that records, returns or voids the payment.
-    static func offlineSaleChanged(_ sale: OfflineSale, in txn: Transaction) async throws
+    /// Runs in the transaction that records or changes the payment.
+    static func offlineSaleChanged(_ sale: OfflineSale, from old: OfflineSale?, in txn: Transaction) async throws
 
     /// Runs in the transaction that sets a sale's ``BillingDetails``.
     static func billingChanged(of sale: Reservation, _ services: Services, in txn: Transaction) async throws

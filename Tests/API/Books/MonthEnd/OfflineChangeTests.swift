@@ -20,12 +20,15 @@ import Testing
             try await scene.close("2031-02")
             let closed = try await scene.everything("from=2031-02-01")
             let (tess, page) = (try await scene.browser(), "/organizations/\(scene.organization)/offline-gifts/\(gift)")
-            expect(try await tess.send(tess.open(page + "/cause").form(), ["event": wells]).text.contains("for Wells"))
+            let move = try await tess.send(tess.open(page + "/cause").form(), ["purpose": "gift-" + wells])
+            expect(try await tess.send(move.form(), ["step": "confirm"]).text.contains("for Wells"))
             try await scene.runJobs()
             let form = try await tess.open(page + "/refund").form()
             expect(try await tess.send(form, ["amount": "100.01"]).text.contains("at most the remaining"))
-            let second = try await tess.open(page + "/refund").form()
-            for _ in 0..<2 { expect(try await tess.send(second, ["amount": "25"]).text.contains("Refunded $25 on")) }
+            let second = try await tess.send(form, ["amount": "25"]).form()
+            for _ in 0..<2 {
+                expect(try await tess.send(second, ["step": "confirm"]).text.contains("Refunded 10 March"))
+            }
             try await scene.runJobs()
 
             expect(try await scene.everything("from=2031-02-01") == closed)
@@ -37,7 +40,10 @@ import Testing
             expect(try await scene.items("/receipts").count == 3, "each change replaces the receipt")
             try await scene.expectSumsToMatchLines()
 
-            _ = try await tess.send(tess.open(page + "/remove-refund").form())
+            let correction = try await tess.open(page + "/remove-refund").form()
+            let early = try await tess.send(correction, ["refunds-0-date": "2031-01-01"])
+            #expect(early.html.contains("refunds-0-date-error"))
+            _ = try await tess.send(tess.send(correction, ["refunds-0-amount": ""]).form(), ["step": "confirm"])
             expect(try await scene.get("/offline-gifts/\(gift)").json["refunded"].int == 0)
         }
     }

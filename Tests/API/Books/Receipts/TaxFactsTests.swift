@@ -60,7 +60,8 @@ import Testing
             "/v1/recurring-gifts/{gift}/card",
             // A service has an invoice, and is never deductible.
             "/v1/orders/{order}/payment",
-            // It corrects a gift.
+            // These correct a gift or a payment.
+            "/v1/organizations/{id}/offline-payments/{payment}/correct",
             "/v1/organizations/{id}/offline-gifts/{gift}/tax-terms",
         ]
         let operations = try await TestServer(sandbox: SandboxWorld()).service.chapters.flatMap(\.operations)

@@ -192,10 +192,9 @@ struct BalanceScenario: Scenario {
             }
             try await act(gift.isOffline ? "voided parts" : "refunded parts", name) { node, key in
                 if gift.isOffline {
-                    let gifts = node.registry[OfflineGifts.self]
-                    return try await gifts.void(
-                        OfflineGiftID(gift.id),
-                        of: organization,
+                    return try await node.registry[OfflinePayments.self].apply(
+                        .void,
+                        to: .init(OfflineGiftID(gift.id), of: organization),
                         by: host,
                         once: key,
                         answer: Self.ok

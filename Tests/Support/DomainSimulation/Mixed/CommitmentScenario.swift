@@ -156,12 +156,12 @@ struct CommitmentScenario: Scenario {
         guard let gift = journal.withLockedValue({ $0.cheques.last?.gift }) else { return }
         journal.withLockedValue { _ = $0.voided.insert(gift) }
         try await client.send("bounced cheques", name, as: Self.host) { node, key, respond in
-            try await node.registry[OfflineGifts.self].void(
-                gift,
-                of: OrganizationID(Self.host.rawValue),
+            try await node.registry[OfflinePayments.self].apply(
+                .void,
+                to: .init(gift, of: OrganizationID(Self.host.rawValue)),
                 by: Self.host,
                 once: key
-            ) { respond($0.id.rawValue) }
+            ) { respond($0.id) }
         }
     }
 

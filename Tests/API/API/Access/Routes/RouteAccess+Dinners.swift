@@ -10,7 +10,7 @@ extension RouteAccess.Part {
         "GET seating", "POST tables", "DELETE tables/:table", "POST seats", "PUT parties/:reservation/table",
         "PUT parties/:reservation/paddle",
         "POST paddles", "POST copies", "POST commitments", "GET commitments", "POST commitments/:commitment/undo",
-        "POST commitments/:commitment/write-off",
+        "POST commitments/:commitment/write-off", "POST commitments/:commitment/reopen",
         "POST commitment-payments", "POST commitment-links", "GET commitments/export",
         "GET raise-levels", "PUT raise-levels", "GET promisers", "PUT promisers/:promiser/address",
         "GET promisers/:promiser/likely-gifts", "POST promisers/:promiser/attached-gifts",

@@ -13,7 +13,9 @@ extension RouteAccess.Part {
             "GET gifts", "GET gifts.csv", "GET donors", "GET donors.csv", "GET donors/:donor", "POST offline-gifts",
             "GET offline-gifts/:gift", "POST offline-gifts/:gift/void", "GET offline-gifts/:gift/receipt",
             "POST offline-gifts/:gift/cause", "POST offline-gifts/:gift/refunds",
-            "POST offline-gifts/:gift/remove-refund",
+            "POST offline-gifts/:gift/remove-refund", "GET offline-payments/:payment",
+            "POST offline-payments/:payment/correct", "POST offline-payments/:payment/bounce",
+            "POST offline-payments/:payment/refunds",
             "POST contacts", "GET contacts/:contact", "PATCH contacts/:contact", "DELETE contacts/:contact",
             "GET imports", "POST imports", "GET messages", "POST messages", "GET messages/:message",
             "DELETE messages/:message", "GET duplicate-donors", "GET donors/:donor/profile", "PATCH donors/:donor",
@@ -35,6 +37,9 @@ extension RouteAccess.Part {
             "PUT /v1/organizations/:id/offline-gifts/:gift/tax-terms": "{}",
             "POST /v1/organizations/:id/offline-gifts/:gift/cause": #"{"eventId": "5"}"#,
             "POST /v1/organizations/:id/offline-gifts/:gift/refunds": #"{"amount": 1, "date": "2020-01-01"}"#,
+            "POST /v1/organizations/:id/offline-payments/:payment/correct": #"{"amount": 2}"#,
+            "POST /v1/organizations/:id/offline-payments/:payment/bounce": #"{"date": "2020-01-01"}"#,
+            "POST /v1/organizations/:id/offline-payments/:payment/refunds": #"{"amount": 1, "date": "2020-01-01"}"#,
             "POST /v1/organizations/:id/contacts": #"{"name": "A"}"#,
             "POST /v1/organizations/:id/messages": #"{"audience": "donors", "subject": "A", "text": "B"}"#,
         ],
@@ -50,6 +55,7 @@ extension RouteAccess.Part {
             #"{"eventId": "\#(event)", "amount": 1, "date": "2020-01-01", "method": "cash", "donor": {"name": "A"}}"#
         let gift = try await client.send(.post, root + "/offline-gifts", as: user, body: body).json
         ids["offline-gifts"] = gift["id"].string
+        ids["offline-payments"] = gift["id"].string
         ids["gifts"] = gift["id"].string
         ids["contacts"] = gift["contactId"].string
         ids["donors"] = gift["contactId"].string

@@ -1,0 +1,132 @@
+internal import APIFrame
+internal import APIKit
+internal import APIPlatform
+internal import DomainCommitments
+internal import KVStore
+
+/// Correct, Bounced and Refund, for any offline payment. Each form shows its effect before it saves anything.
+struct OfflinePaymentPages: OrganizerPageGroup {
+    private static let path = "/organizations/{organization}/offline-payments/{payment}"
+    private static let maxOrdersOffered = 200
+
+    let lookup: OrganizerLookup
+
+    var routes: [PageRoute] {
+        let forms = PaymentForm.allCases.map { form in
+            PageRoute(
+                Self.path + "/" + form.rawValue,
+                for: .users,
+                show: { try await show(form, $0) },
+                send: { try await send(form, $0) }
+            )
+        }
+        return [PageRoute(Self.path, for: .users, show: showPayment)] + forms + redirects
+    }
+
+    /// Earlier releases had these forms for gifts.
+    private var redirects: [PageRoute] {
+        [("cause", "/correct"), ("refund", "/refund"), ("remove-refund", "/correct"), ("void", "")].map { old, new in
+            @Sendable func redirect(_ call: PageCall) async throws -> PageReply {
+                .redirect(try await platform.offlinePayments.payment(target(call, "gift"), for: call.user()).link + new)
+            }
+            let path = "/organizations/{organization}/offline-gifts/{gift}/" + old
+            return PageRoute(path, for: .users, show: redirect, send: redirect)
+        }
+    }
+
+    private func target(_ call: PageCall, _ name: String = "payment") throws -> OfflinePayments.Target {
+        try OfflinePayments.Target(call.id(name, as: OfflineGiftID.self), of: call.id("organization"))
+    }
+
+    @Sendable private func showPayment(_ call: PageCall) async throws -> PageReply {
+        let found = try await platform.offlinePayments.payment(target(call), for: call.user())
+        if found.gift != nil { return .redirect("/organizations/\(found.organization)/offline-gifts/\(found.id)") }
+        return .page("offline-payment", PaymentView(found), title: "A payment for tickets")
+    }
+
+    private struct FormView: Sendable {
+        let payment: PaymentView
+        let purposes: [DonorsOption]
+        let refunds: [PaymentForm.RefundFields]
+    }
+
+    private func show(_ kind: PaymentForm, _ call: PageCall) async throws -> PageReply {
+        let visit = try await DonorsVisit(call, platform)
+        let found = try await platform.offlinePayments.payment(target(call), for: visit.user)
+        var form = call.form
+        if call.request.isRead {
+            kind.prefill(&form, from: found, today: visit.overview.today, dueBack: try await dueBack(found, visit))
+        }
+        let view = FormView(
+            payment: PaymentView(found),
+            purposes: kind == .correct ? try await purposes(of: found, chosen: form.text("purpose"), visit) : [],
+            refunds: kind.refundFields(of: found, in: form)
+        )
+        return .page("offline-payment-" + kind.rawValue, view, title: kind.title, form: form)
+    }
+
+    private func dueBack(_ found: RecordedPayment, _ visit: DonorsVisit) async throws -> Int64 {
+        guard let order = found.order, let event = visit.event(found.event) else { return 0 }
+        return try await platform.registry[StaffOrders.self].sale(order.id, for: visit.user)
+            .dueBack(of: ReservationID(found.id), at: event)
+    }
+
+    /// Returns its own order, its event's unpaid orders, and the causes in its currency.
+    private func purposes(
+        of found: RecordedPayment,
+        chosen: String?,
+        _ visit: DonorsVisit
+    ) async throws -> [DonorsOption] {
+        let unpaid = try await platform.registry[StaffOrders.self]
+            .sales(.unpaid, of: found.event, for: visit.user, PageRequest(limit: Self.maxOrdersOffered))
+        let others = unpaid.items.map(\.reservation).filter { $0.id != found.order?.id }
+        var options: [(value: String, text: String)] = []
+        for order in [found.order].compactMap(\.self) + others {
+            options.append(("order-\(order.id)", "Tickets of \(order.payerName), \(MoneyText.short(order.price))"))
+        }
+        for event in visit.overview.events where event.currency == found.payment.money.currency {
+            options.append(("gift-\(event.id)", "A gift to " + event.details.name))
+        }
+        return options.map { DonorsOption(value: $0.value, text: $0.text, isChosen: $0.value == chosen) }
+    }
+
+    private func send(_ kind: PaymentForm, _ call: PageCall) async throws -> PageReply {
+        if call.form.text("step") == "edit" { return try await show(kind, call) }
+        let (payments, user) = (platform.offlinePayments, try call.user())
+        var target = try target(call)
+        target.version = call.form.text("version").flatMap { UInt64($0) }
+        let found = try await payments.payment(target, for: user)
+        let change = try call.read { kind.change(&$0, of: found) }
+        guard call.form.text("step") == "confirm" else { return try await preview(change, of: target, kind, call) }
+        let key = try call.formKey(for: kind.endpoint.with(found.organization).with(OfflineGiftID(found.id)))
+        return try await call.confirming("We are saving the change") {
+            let response = try await call.runIdempotent {
+                try await payments.apply(change, to: target, by: user, once: key, answer: OfflinePaymentRoutes.answer)
+            }
+            let id: OfflineGiftID = try response.made()
+            return .redirect("/organizations/\(found.organization)/offline-payments/\(id)")
+        }
+    }
+
+    private func preview(
+        _ change: PaymentChange,
+        of target: OfflinePayments.Target,
+        _ kind: PaymentForm,
+        _ call: PageCall
+    ) async throws -> PageReply {
+        let effect: PaymentEffect
+        do {
+            effect = try await platform.offlinePayments.effect(of: change, on: target, for: call.user())
+        } catch let error as DomainError where error.kind == .invalid {
+            throw kind.rejection(of: call.form, Problem(error))
+        }
+        let database = platform.services.database
+        var promised: Money?
+        if let gift = effect.before.gift, var own = try await database.snapshot().commitments(paidBy: gift) {
+            own.follow(gift, to: effect.after.gift, at: database.level)
+            promised = own.due
+        }
+        let view = PaymentEffectView(effect, promised: promised, kind, call.form, try await DonorsVisit(call, platform))
+        return .page("offline-payment-effect", view, title: "Check the effect", form: call.form)
+    }
+}

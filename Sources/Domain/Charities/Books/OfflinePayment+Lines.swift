@@ -1,0 +1,58 @@
+internal import DomainCore
+internal import DomainDonors
+internal import DomainTickets
+
+extension BookAccount {
+    init(_ account: OfflinePayment.Account) {
+        self =
+            switch account {
+            case .hand: .undeposited
+            case .bank: .bank
+            case .elsewhere: .elsewhere
+            }
+    }
+}
+
+extension OfflinePayment {
+    /// Whether it waits for a deposit, unless it is in one.
+    var isDepositable: Bool { !isVoid && inHand > 0 }
+
+    fileprivate func line(_ movement: Movement, as income: BookLine.Kind, _ id: UInt64, _ event: EventID) -> BookLine {
+        let (kind, change) = (movement.kind == .refunded ? .refund : income, Money(movement.amount, money.currency))
+        var line = BookLine(kind, change, in: BookAccount(movement.account), on: movement.date)
+        (line.event, line.subject, line.method, line.reference) = (event, id, method.name, reference)
+        line.isSale = income == .tickets
+        return line
+    }
+}
+
+extension OfflineGift {
+    var bookLines: [BookLine] { bookLines(of: payment) }
+
+    /// The lines that ``OfflineSums`` counts for it: none if it is void, and no refund from hand. Its ``Booking``
+    /// adds the difference.
+    var summedLines: [BookLine] {
+        if isVoid { return [] }
+        var plain = payment
+        for index in plain.refunds.indices { plain.refunds[index].isFromHand = false }
+        return bookLines(of: plain)
+    }
+
+    func bookLines(of payment: OfflinePayment) -> [BookLine] {
+        payment.movements.filter { isBooked(on: $0.date) }.compactMap { movement in
+            let line = payment.line(movement, as: .gift, id.rawValue, event)
+            guard isHistory, movement.account == .hand else { return line }
+            // The books never had this money in hand, so only the bank can lose it.
+            return movement.kind == .bounced
+                ? line.deducting(-movement.amount, as: .gift, from: .bank, on: line.date) : nil
+        }
+    }
+}
+
+extension OfflineSale {
+    var bookLines: [BookLine] { bookLines(of: payment) }
+
+    func bookLines(of payment: OfflinePayment) -> [BookLine] {
+        payment.movements.map { payment.line($0, as: .tickets, id.rawValue, event) }
+    }
+}

@@ -1,0 +1,155 @@
+internal import DomainAccounts
+internal import DomainCalendar
+package import DomainCore
+internal import DomainDonors
+package import DomainTickets
+internal import KVStore
+
+/// Corrects, bounces and refunds the offline payments of gifts, orders and promises. For managers and owners.
+package struct OfflinePayments: Sendable {
+    package static let maxRefunds = 20
+
+    /// The payment that a request names.
+    package struct Target: Sendable {
+        package enum Scope: Sendable {
+            case all
+            /// Only gifts are found, and void ones cannot be changed.
+            case gifts
+            case sales(of: EventID)
+        }
+
+        let id: UInt64
+        let organization: OrganizationID
+        let scope: Scope
+        /// If set, the change is refused unless this is still its ``RecordedPayment/version``.
+        package var version: UInt64?
+
+        package init(_ id: some Identifier, of organization: OrganizationID, among scope: Scope = .all) {
+            self.id = id.rawValue
+            self.organization = organization
+            self.scope = scope
+        }
+    }
+
+    /// Ends the transaction of a preview without a commit.
+    private struct Rollback: Error { let effect: PaymentEffect }
+
+    let services: Services
+    let gifts: OfflineGifts
+    let orders: StaffOrders
+
+    package func payment(_ target: Target, for user: UserID) async throws -> RecordedPayment {
+        try await find(target, for: user, in: services.database.snapshot())
+    }
+
+    /// - Parameter answer: Gets the changed payment, or its replacement.
+    /// - Throws: ``DomainError`` `not-found`, `invalid`, `illegal-transition`, `balance-limit`,
+    ///   `payment-in-progress` or `upgrade-not-finished`.
+    @discardableResult
+    package func apply(
+        _ change: PaymentChange,
+        to target: Target,
+        by user: UserID,
+        once key: RequestKey?,
+        answer: (RecordedPayment) throws -> RecordedResponse
+    ) async throws -> IdempotentResult {
+        try await Requests(services).run(key, RequestSubject(.changedOfflinePayment, OfflineGiftID(target.id))) { txn in
+            let effect = try await apply(change, to: target, by: user, in: txn)
+            return try answer(effect.replacement ?? effect.after)
+        } explaining: { reason, _ in
+            reason == .boundReached ? .offlineTotalLimit : nil
+        }
+    }
+
+    /// Applies an idempotent change to a payment for an event's tickets.
+    package func apply(_ change: PaymentChange, to id: ReservationID, at event: EventID, by user: UserID) async throws {
+        let target = Target(id, of: try await orders.organization(of: event, for: user), among: .sales(of: event))
+        _ = try await services.database.transact { _ = try await apply(change, to: target, by: user, in: $0) }
+    }
+
+    /// Runs the change without committing it, so that a preview cannot differ from the result.
+    package func effect(of change: PaymentChange, on target: Target, for user: UserID) async throws -> PaymentEffect {
+        do {
+            return try await services.database.transact { txn -> PaymentEffect in
+                throw Rollback(effect: try await apply(change, to: target, by: user, in: txn))
+            }.value
+        } catch let rollback as Rollback {
+            return rollback.effect
+        }
+    }
+
+    private func find(_ target: Target, for user: UserID, in view: some RecordView) async throws -> RecordedPayment {
+        try await gifts.authorize(user, for: target.organization, in: view)
+        let found = try await RecordedPayment(target.id, of: target.organization, in: view)
+        switch (target.scope, found.purpose) {
+        case (.all, _), (.gifts, .gift), (.sales(of: found.event), .sale): return found
+        default: throw DomainError.notFound
+        }
+    }
+
+    private func apply(
+        _ change: PaymentChange,
+        to target: Target,
+        by user: UserID,
+        in txn: Transaction
+    ) async throws -> PaymentEffect {
+        let (old, organization) = (try await find(target, for: user, in: txn), target.organization)
+        if let version = target.version, version != old.version {
+            throw PaymentChange.conflict("Somebody has changed this payment meanwhile. Open it again.")
+        }
+        if case .gifts = target.scope, old.payment.isVoid {
+            guard case .void = change else { throw PaymentChange.conflict("The gift is void.") }
+        }
+        let (now, lastClosed) = (try await txn.now(), try await txn.lastClosedDay(of: organization))
+        let today = try await txn.bookZone(of: organization).date(at: now)
+        let payment = try change.applied(to: old, today: today, now: now, level: txn.level)
+        let correction = change.correction ?? PaymentChange.Correction()
+        let repairsBooks = old.lacksRefundsInBooks && change.correction != nil
+        guard payment != old.payment || repairsBooks || correction.changesPurpose(of: old) else {
+            return PaymentEffect(before: old, after: old, replacement: nil, lastClosed: lastClosed)
+        }
+        try PaymentCheck(change: change, old: old, new: payment, now: now).run(at: txn.level)
+        var replacement: RecordedPayment?
+        if correction.needsReplacement(of: old) {
+            replacement = try await replace(old, with: payment, correction, by: user, in: txn)
+        } else {
+            try await save(payment, correction, replacing: old, by: user, in: txn)
+        }
+        let new = try await RecordedPayment(old.id, of: organization, in: txn)
+        let refunded = change.correction == nil ? abs(payment.refunded - old.payment.refunded) : 0
+        try await services.recordActivity(
+            change.action(from: old, to: new),
+            by: user,
+            for: organization,
+            event: new.event,
+            subject: old.order?.id.rawValue ?? old.id,
+            amount: refunded > 0 ? Money(refunded, payment.money.currency) : payment.money,
+            in: txn
+        )
+        return PaymentEffect(before: old, after: new, replacement: replacement, lastClosed: lastClosed)
+    }
+
+    func save(
+        _ payment: OfflinePayment,
+        _ correction: PaymentChange.Correction,
+        replacing old: RecordedPayment,
+        by user: UserID,
+        in txn: Transaction
+    ) async throws {
+        switch old.purpose {
+        case .gift(let gift):
+            let (event, donor, isDeposited) = (correction.event, correction.donor, old.deposit != nil)
+            try await gifts.update(gift, to: payment, event: event, donor: donor, isDeposited: isDeposited, in: txn)
+            // A bounce that only the deposit knows of ends without a change of the gift.
+            if payment.status == .removed, gift.payment != old.payment {
+                try await Bookkeeper(of: old.organization, in: txn).rebook(gift)
+            }
+        case .sale(let sale):
+            _ = try payment.methodForOrder()
+            guard correction.donor == nil else {
+                throw DomainError.invalid("/contactId", "conflict", "must be absent: the order names its payer")
+            }
+            try await orders.update(sale, to: payment, isFinal: correction.isFinal, by: user, in: txn)
+        }
+    }
+}

@@ -1,0 +1,138 @@
+internal import DomainAccounts
+package import DomainCore
+package import DomainDonors
+package import DomainTickets
+internal import KVStore
+
+/// A change that staff make to an offline payment.
+package enum PaymentChange: Sendable {
+    /// The record was wrong. No money has moved.
+    case correct(Correction)
+    case bounce(on: CalendarDate)
+    case refund(Refund)
+
+    // The routes of gifts and of sales have these shorthands.
+
+    /// A bounce today if it is deposited, and otherwise a removal.
+    case void
+    /// A refund of all that is left, from the bank.
+    case refundRest(on: CalendarDate)
+    case removeLastRefund
+
+    /// A nil property stays as it is.
+    package struct Correction: Sendable {
+        package var amount: Int64?
+        package var date: CalendarDate?
+        package var method: OfflinePayment.Method?
+        package var reference: String??
+        package var status: OfflinePayment.Status?
+        /// Replaces all refunds.
+        package var refunds: [Refund]?
+        package var donor: DonorID?
+        /// The cause to which it is a gift.
+        package var event: EventID?
+        /// The order that it pays.
+        package var order: ReservationID?
+        /// See ``OfflineSale/Entry/isFinal``.
+        package var isFinal: Bool?
+
+        package init(event: EventID? = nil) { self.event = event }
+    }
+
+    package struct Refund: Sendable {
+        let amount: Int64
+        let date: CalendarDate
+        let isFromHand: Bool
+        /// By default, it is due again if the order is not paid in full.
+        let isDueAgain: Bool?
+
+        package init(_ amount: Int64, on date: CalendarDate, isFromHand: Bool = false, isDueAgain: Bool? = nil) {
+            self.amount = amount
+            self.date = date
+            self.isFromHand = isFromHand
+            self.isDueAgain = isDueAgain
+        }
+    }
+
+    var correction: Correction? { if case .correct(let correction) = self { correction } else { nil } }
+
+    /// Returns the payment after the change, which ``PaymentCheck`` has yet to validate.
+    func applied(
+        to old: RecordedPayment,
+        today: CalendarDate,
+        now: Instant,
+        level: FeatureLevel
+    ) throws -> OfflinePayment {
+        var payment = old.payment
+        func stored(_ refund: Refund) -> OfflineRefund { refund.stored(for: old, at: now, level) }
+        switch self {
+        case .correct(let new):
+            payment.money = Money(new.amount ?? payment.money.amount, payment.money.currency)
+            (payment.date, payment.method) = (new.date ?? payment.date, new.method ?? payment.method)
+            if let reference = new.reference { payment.reference = reference }
+            payment.status = new.status ?? payment.status
+            if let refunds = new.refunds {
+                payment.refunds = refunds.map { old.payment.refunds.first(where: $0.describes) ?? stored($0) }
+            }
+        case .bounce(let day):
+            guard !payment.isVoid || payment.bouncedOn == day else {
+                throw Self.conflict("The payment has already bounced or was removed. Correct it instead.")
+            }
+            payment.status = .bounced(on: day)
+        case .refund(let refund):
+            if payment.status == .removed { throw Self.conflict("The payment was removed. Correct it first.") }
+            if payment.refunded == payment.money.amount { throw Self.conflict("All of it has been refunded.") }
+            payment.refunds.append(stored(refund))
+        case .void:
+            if payment.isVoid { break }
+            if old.gift == nil, payment.net.amount == 0 {
+                throw DomainError.illegalTransition(from: "returned", possible: [])
+            }
+            payment.void(at: level)
+            if let deposit = old.deposit, old.isDeposited, level >= .paymentMovements {
+                payment.status = .bounced(on: max(deposit.date, today))
+            }
+        case .refundRest(let day):
+            if payment.isVoid { throw DomainError.illegalTransition(from: "void", possible: []) }
+            if payment.net.amount > 0 { payment.refunds.append(stored(Refund(payment.net.amount, on: day))) }
+        case .removeLastRefund:
+            guard payment.refunds.popLast() != nil else { throw Self.conflict("The gift has no refund.") }
+        }
+        return payment
+    }
+
+    static func conflict(_ detail: String) -> DomainError { DomainError(.conflict, "illegal-transition", detail) }
+
+    func action(from old: RecordedPayment, to new: RecordedPayment) -> ActivityAction {
+        switch (self, old.purpose) {
+        case (.correct, .gift) where old.event != new.event && old.payment == new.payment:
+            ActivityAction("offline-gift-moved", "moved an offline gift to another cause")
+        case (.correct, _): ActivityAction("offline-payment-corrected", "corrected an offline payment")
+        case (.bounce, _): ActivityAction("offline-payment-bounced", "recorded that a payment bounced")
+        case (.void, .gift): ActivityAction("offline-gift-voided", "voided an offline gift")
+        case (.void, .sale): ActivityAction("offline-sale-voided", "voided a payment for tickets")
+        case (.refund, .gift), (.refundRest, .gift):
+            ActivityAction("offline-gift-refunded", "recorded a refund of an offline gift")
+        case (.refund, .sale), (.refundRest, .sale):
+            ActivityAction("offline-sale-returned", "returned a payment for tickets")
+        case (.removeLastRefund, _): ActivityAction("offline-refund-removed", "removed a refund of an offline gift")
+        }
+    }
+}
+
+extension PaymentChange.Refund {
+    fileprivate func describes(_ refund: OfflineRefund) -> Bool {
+        (amount, date, isFromHand) == (refund.amount, refund.date, refund.isFromHand)
+            && isDueAgain != !refund.isDueAgain
+    }
+
+    fileprivate func stored(for old: RecordedPayment, at now: Instant, _ level: FeatureLevel) -> OfflineRefund {
+        var refund = OfflineRefund(date: date, amount: amount, recordedAt: now)
+        (refund.isByHand, refund.isFromHand) = (true, isFromHand)
+        guard let order = old.order else { return refund }
+        refund.isDueAgain = isDueAgain ?? (order.isUnpaid && level >= .paymentMovements)
+        // Returning an excess never lowers the price.
+        if amount <= order.overpaid, level >= .paymentMovements { refund.isDueAgain = true }
+        return refund
+    }
+}

@@ -1,0 +1,135 @@
+internal import DomainCalendar
+package import DomainCore
+package import DomainDonors
+package import DomainTickets
+internal import KVStore
+
+/// An offline payment with its purpose and its deposit.
+package struct RecordedPayment: Sendable {
+    package enum Purpose: Hashable, Sendable {
+        /// It may pay a promise.
+        case gift(OfflineGift)
+        case sale(OfflineSale)
+    }
+
+    /// A movement as the treasurer sees it.
+    package struct Movement: Hashable, Sendable {
+        package enum Kind: String, Sendable, CaseIterable { case received, deposited, refunded, bounced }
+
+        package let kind: Kind
+        package let date: CalendarDate
+        /// Positive.
+        package let money: Money
+        package let debit: BookAccount
+        package let credit: BookAccount
+    }
+
+    package let id: UInt64
+    package let organization: OrganizationID
+    package let event: EventID
+    package let purpose: Purpose
+    package let payment: OfflinePayment
+    package let order: Reservation?
+    /// Whether it has set its order's price.
+    package let isFinal: Bool
+    /// It stays in its deposit while it is removed, with an amount of 0.
+    package let deposit: Deposit?
+    /// Changes with every write of its record.
+    package let version: UInt64
+
+    package var gift: OfflineGift? { if case .gift(let gift) = purpose { gift } else { nil } }
+
+    package var isDeposited: Bool { deposit != nil && payment.inHand > 0 }
+
+    /// Oldest first.
+    package var movements: [Movement] {
+        let (income, currency): (BookAccount, Currency) = (gift == nil ? .tickets : .gifts, payment.money.currency)
+        var all = payment.movements.map { movement -> Movement in
+            let (date, money) = (movement.date, Money(abs(movement.amount), currency))
+            let asset = BookAccount(movement.account)
+            switch movement.kind {
+            case .received: return Movement(kind: .received, date: date, money: money, debit: asset, credit: income)
+            case .refunded: return Movement(kind: .refunded, date: date, money: money, debit: .refunds, credit: asset)
+            case .bounced:
+                let source = isDeposited || gift?.isHistory == true ? BookAccount(payment.method.finalAccount) : asset
+                return Movement(kind: .bounced, date: date, money: money, debit: income, credit: source)
+            }
+        }
+        if let date = deposit?.date, isDeposited {
+            let money = Money(payment.inHand, currency)
+            all.insert(Movement(kind: .deposited, date: date, money: money, debit: .bank, credit: .undeposited), at: 1)
+        }
+        return all.sorted { $0.date < $1.date }
+    }
+
+    /// A void below feature level 6 took a gift's refunds out of the books. Any correction books them again.
+    var lacksRefundsInBooks: Bool { gift?.payment.status == .removed && payment.bouncedOn != nil && payment.refunded > 0 }
+
+    /// The movements that are in the books. See ``OfflineGift/historyBefore``.
+    var bookedMovements: [Movement] {
+        if lacksRefundsInBooks { return movements.filter { $0.kind != .refunded } }
+        guard let gift, gift.isHistory else { return movements }
+        return movements.filter { gift.isBooked(on: $0.date) && $0.credit != .undeposited }
+    }
+
+    /// - Parameter id: That of an offline gift or an offline sale.
+    /// - Throws: ``DomainError`` `not-found`.
+    init(_ id: UInt64, of organization: OrganizationID, in view: some RecordView) async throws {
+        (self.id, self.organization) = (id, organization)
+        var payment: OfflinePayment
+        if let found = try await view.record(OfflineGift.self, at: OfflineGift.key(.init(id), of: organization)) {
+            (purpose, event, version) = (.gift(found.record), found.record.event, found.version.rawValue)
+            (payment, order, isFinal) = (found.record.payment, nil, false)
+        } else {
+            guard let found = try await view.record(OfflineSale.self, at: OfflineSale.key(.init(id), of: organization)),
+                let order = try await view.reservation(found.record.order, of: found.record.holder)
+            else { throw DomainError.notFound }
+            (purpose, event, version) = (.sale(found.record), found.record.event, found.version.rawValue)
+            (payment, self.order) = (found.record.payment, order)
+            isFinal = try await view.offlinePayments(of: order, organization)
+                .contains { $0.id.rawValue == id && $0.agreedPrice != nil }
+        }
+        deposit = try await view.deposit(holding: OfflineGiftID(id), of: organization)
+        // Below feature level 6, only the deposit has the day of a bounce.
+        if payment.status == .removed, let day = deposit?.items.first(where: { $0.gift.rawValue == id })?.returnedOn {
+            payment.status = .bounced(on: day)
+        }
+        self.payment = payment
+    }
+}
+
+/// The result of a change that has not been saved.
+package struct PaymentEffect: Sendable {
+    /// The change of one account on one day of the books.
+    package struct Difference: Sendable {
+        package let account: BookAccount
+        package let bookedOn: CalendarDate
+        /// In minor units. Debits are positive.
+        package let amount: Int64
+    }
+
+    package let before: RecordedPayment
+    package let after: RecordedPayment
+    /// The payment that takes its place, if it was for another order or for no order.
+    package let replacement: RecordedPayment?
+    package let lastClosed: CalendarDate?
+
+    /// By day and account.
+    package var differences: [Difference] {
+        let firstOpen = lastClosed?.adding(days: 1) ?? CalendarDate(daysSince1970: 0)
+        var sums: [CalendarDate: [BookAccount: Int64]] = [:]
+        func add(_ payment: RecordedPayment?, sign: Int64) {
+            for movement in payment?.bookedMovements ?? [] {
+                let day = max(movement.date, firstOpen)
+                sums[day, default: [:]][movement.debit, default: 0] += sign * movement.money.amount
+                sums[day, default: [:]][movement.credit, default: 0] -= sign * movement.money.amount
+            }
+        }
+        add(before, sign: -1)
+        add(after, sign: 1)
+        add(replacement, sign: 1)
+        return sums.keys.sorted().flatMap { day in
+            BookAccount.allCases.map { Difference(account: $0, bookedOn: day, amount: sums[day]?[$0] ?? 0) }
+        }.filter { $0.amount != 0 }
+    }
+}

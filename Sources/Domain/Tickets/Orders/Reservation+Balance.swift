@@ -1,0 +1,39 @@
+package import DomainCore
+
+/// The balance of an order whose money is outside the ledger. All amounts are in minor units.
+///
+/// A refund that lowers the price first covers the cancelled places. The balance therefore does not depend on whether
+/// staff cancel a place before or after they record its refund.
+extension Reservation {
+    /// The amount that is still to pay or, for a cancelled order, that was still to pay.
+    package var outstanding: Int64 {
+        guard isSold, sale == nil, staffOrder?.price != nil else { return 0 }
+        return max(0, priceOfRemainingPlaces - paidForRemainingPlaces)
+    }
+
+    /// The price less cancelled places and the refunds that lower it, however the sale is paid.
+    package var netPrice: Money {
+        guard isPricedOffline else { return Money(price.amount - refunded.amount, currency) }
+        return Money(max(0, min(priceOfRemainingPlaces, price.amount - (staffOrder?.waived ?? 0))), currency)
+    }
+
+    /// The money that has arrived beyond the whole price, and has not gone back.
+    package var overpaid: Int64 { max(0, (staffOrder?.credited ?? 0) - price.amount) }
+
+    var offlinePaymentIDs: [ReservationID] { paidOffline == nil ? [] : [id] + (staffOrder?.laterPayments ?? []) }
+
+    var priceOfRemainingPlaces: Int64 { Int64(Int128(price.amount) * Int128(billedPlaces) / Int128(places)) }
+
+    /// The lowest price of all places at which the remaining ones cost what has been paid for them.
+    var settlingPrice: Int64 { max(1, (paidForRemainingPlaces * places + billedPlaces - 1) / billedPlaces) }
+
+    /// For a cancelled order, the places that it had last.
+    private var billedPlaces: Int64 {
+        max(1, refunds.dropLast(status == .refunded ? 1 : 0).reduce(places) { $0 - Int64($1.tickets.count) })
+    }
+
+    private var paidForRemainingPlaces: Int64 {
+        guard let order = staffOrder else { return 0 }
+        return order.credited - min(order.waived, price.amount - priceOfRemainingPlaces)
+    }
+}

@@ -1,0 +1,176 @@
+package import DomainCore
+internal import DomainEvents
+package import KVStore
+
+/// An offline sale as its organizers see it.
+package struct ListedOfflineSale: Sendable {
+    package let sale: OfflineSale
+    package let name: String?
+    /// The part that staff must give back, in minor units. See ``Sale/dueBack(at:)``.
+    package let dueBack: Int64
+
+    package var isDueBack: Bool { dueBack > 0 }
+}
+
+/// The offline payments of orders. The methods that write check no permission.
+extension StaffOrders {
+    private static let maxPayments = 50
+
+    /// Returns a page of an event's offline sales, newest first.
+    ///
+    /// - Throws: ``DomainError`` `not-found`, also if the user is not an organizer.
+    package func offlineSales(
+        of id: EventID,
+        for user: UserID,
+        _ page: PageRequest
+    ) async throws -> Page<ListedOfflineSale> {
+        let snapshot = try await services.database.snapshot()
+        let event = try await context.event(id, organizedBy: user, or: .notFound, in: snapshot)
+        let list = OfflineSale.list(of: id, event.organizationID)
+        let payments = try await snapshot.page(OfflineSale.ofEvent, under: list, page).map(\.record)
+        let found = try await snapshot.reservations(withIDs: payments.items.map { (id: $0.order, holder: $0.holder) })
+        let sales = try await snapshot.sales(found.compactMap(\.self), of: event)
+        let orders = Dictionary(sales.map { ($0.reservation.id, $0) }) { first, _ in first }
+        return payments.map { payment in
+            let order = orders[payment.order]
+            return ListedOfflineSale(
+                sale: payment,
+                name: order?.reservation.company ?? order?.reservation.statedName,
+                dueBack: order?.dueBack(of: payment.id, at: event) ?? 0
+            )
+        }
+    }
+
+    /// - Throws: ``DomainError`` `not-found`, also if the user is not an organizer.
+    package func organization(of id: EventID, for user: UserID) async throws -> OrganizationID {
+        try await context.event(id, organizedBy: user, or: .notFound, in: services.database.snapshot()).organizationID
+    }
+
+    /// Returns nil unless the order belongs to the organization and has an amount outstanding.
+    package func payableOrder(
+        _ id: ReservationID,
+        of organization: OrganizationID,
+        in txn: Transaction
+    ) async throws -> Reservation? {
+        guard let holder = try await txn.record(ReservationHolder.self, at: TicketKeys.holder(of: id))?.record,
+            let order = try await txn.reservation(id, of: holder.user), order.outstanding > 0,
+            try await txn.event(order.event)?.organizationID == organization
+        else { return nil }
+        return order
+    }
+
+    /// Records a payment of an order that is priced offline, even if it was cancelled meanwhile.
+    ///
+    /// - Parameter newID: The id of the payment, unless it is the order's first.
+    @discardableResult
+    package func addPayment(
+        _ entry: OfflineSale.Entry,
+        to old: Reservation,
+        newID: ReservationID,
+        by user: UserID,
+        in txn: Transaction
+    ) async throws -> OfflineSale {
+        try old.requireNoPendingPayment()
+        guard var terms = old.staffOrder, let event = try await txn.event(old.event) else { throw DomainError.notFound }
+        let id = terms.paidOffline == nil ? old.id : newID
+        var sale = try await OfflineSale(entry, id: id, for: old, of: event.organizationID, at: txn.now())
+        if entry.allowsExcess, txn.level < .paymentMovements { throw DomainError.upgradeNotFinished }
+        guard entry.isFinal || entry.allowsExcess || sale.money.amount <= old.outstanding else {
+            let rule = "must be at most what is due: record the rest as a gift, or accept it as too much"
+            throw DomainError.invalid("/amount", "out-of-range", rule)
+        }
+        guard terms.laterPayments.count < Self.maxPayments else {
+            throw DomainError.invalid("/amount", "too-many", "cannot be recorded: the order has too many payments")
+        }
+        terms.price = old.price.amount
+        terms.paidOffline = (terms.paidOffline ?? 0) + sale.money.amount
+        if id != old.id { terms.laterPayments.append(id) }
+        var order = old
+        order.staffOrder = terms
+        if entry.isFinal, sale.money.amount != old.outstanding {
+            let price = order.settlingPrice
+            order.staffOrder?.price = price
+            if txn.level >= .paymentMovements { sale.agreedPrice = price }
+        }
+        try await save(sale, replacing: nil, in: txn)
+        try await txn.save(order, replacing: old)
+        if old.isUnpaid, !order.isUnpaid {
+ try order.announcePayment(by: user, at: services.now, in: txn)
+ } else if !order.isUnpaid {
+ try order.scheduleReceipt(at: services.now, in: txn)
+}
+        return sale
+    }
+
+    /// Replaces a sale's payment, and derives its order's balance again.
+    ///
+    /// A price that the payment has set survives its bounce, follows its corrected amount, and ends with its removal.
+    ///
+    /// - Parameter isFinal: Whether the payment sets the price from now on. Nil keeps that as it is.
+    package func update(
+        _ old: OfflineSale,
+        to payment: OfflinePayment,
+        isFinal: Bool? = nil,
+        by user: UserID,
+        in txn: Transaction
+    ) async throws {
+        var sale = old
+        sale.payment = payment
+        guard txn.level >= .invoices, let before = try await txn.reservation(old.order, of: old.holder) else {
+            return try await save(sale, replacing: old, in: txn)
+        }
+        var all = try await txn.offlinePayments(of: before, old.organization)
+        guard let index = all.firstIndex(where: { $0.id == old.id }) else { throw DomainError.notFound }
+        let agreed = all[index].agreedPrice
+        all[index].payment = payment
+        var order = before
+        order.staffOrder?.price = before.price.amount
+        order.staffOrder?.addUp(all.map(\.payment), at: txn.level)
+        if let agreed {
+            all[index].agreedPrice = isFinal == false ? nil : max(1, agreed + payment.money.amount - old.money.amount)
+        } else if isFinal == true, !payment.isVoid {
+            all[index].agreedPrice = order.settlingPrice
+        }
+        if agreed != nil || all[index].agreedPrice != nil {
+            let price = all.filter { $0.payment.status != .removed }.compactMap(\.agreedPrice).last ?? before.listPrice
+            order.staffOrder?.price = price > 0 ? price : nil
+        }
+        if order.isUnpaid, order.staffOrder?.payBy == nil {
+            order.staffOrder?.payBy = try await txn.now().advanced(by: Self.usualTerm)
+        }
+        if txn.level >= .paymentMovements {
+            sale.agreedPrice = all[index].agreedPrice
+            if payment.differsInReceipt(from: old.payment) { sale.isCorrected = true }
+        }
+        try await save(sale, replacing: old, in: txn)
+        try await txn.save(order, replacing: before)
+        if before.isUnpaid, !order.isUnpaid {
+            try order.announcePayment(by: user, at: services.now, in: txn)
+        } else {
+            try order.scheduleReceipt(at: services.now, in: txn)
+        }
+    }
+}
+
+extension RecordView {
+    /// Returns an order's payments, oldest first, with their ``OfflineSale/agreedPrice`` even if that is not stored.
+    package func offlinePayments(of order: Reservation, _ organization: OrganizationID) async throws -> [OfflineSale] {
+        var all: [OfflineSale] = []
+        for id in order.offlinePaymentIDs {
+            let key = OfflineSale.key(id, of: organization)
+            if let found = try await record(OfflineSale.self, at: key) { all.append(found.record) }
+        }
+        let price = order.price.amount
+        guard price != order.listPrice, !all.contains(where: { $0.agreedPrice == price }) else { return all }
+        // The payment that set the price is the one that completed it.
+        var received: Int64 = 0
+        for (index, sale) in all.enumerated() {
+            if received + sale.money.amount == price {
+                all[index].agreedPrice = price
+                break
+            }
+            if !sale.isVoid { received += sale.money.amount }
+        }
+        return all
+    }
+}

@@ -1,0 +1,132 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import KVStore
+import ModelStore
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APITestSupport
+
+@Suite struct OfflinePaymentTests {
+    private let february = "from=2031-02-01"
+    private let march = TreasurerScene.march
+
+    @Test func aMistypedDepositedChequeIsCorrectedInOneForm() async throws {
+        try await TreasurerScene.run { scene in
+            let gift = try await scene.cheque(2_000, on: "2031-02-11")
+            expect(try await scene.deposit([gift], on: "2031-02-12").status == 201)
+            try await scene.close("2031-02")
+            let (closed, tess) = (try await scene.everything(february), try await scene.browser())
+            let form = try await tess.open(scene.page(of: gift) + "/correct").form()
+            expect(try await tess.send(form, ["date": "2031-02-13"]).text.contains("after its deposit on 2031-02-12"))
+
+            let effect = try await tess.send(form, ["amount": "200"])
+            for text in ["Your bank 1 March 2031 +$180.00", "changes from $20.00 to $200.00"] {
+                #expect(effect.text.contains(text), "\(effect.text)")
+            }
+            expect(try await scene.changes(march) == [:], "a preview saves nothing")
+            for _ in 0..<2 { expect(try await tess.send(effect.form(), ["step": "confirm"]).text.contains("$200 for")) }
+            expect(try await tess.send(form, ["amount": "21"]).text.contains("changed this payment meanwhile"))
+            expect(try await scene.changes(march) == ["bank": 18_000, "gifts": -18_000])
+            expect(try await scene.items("/deposits").map { $0["amount"].int } == [20_000])
+            expect(try await scene.everything(february) == closed)
+            try await scene.expectSumsToMatchLines()
+        }
+    }
+
+    @Test func aBounceHasItsOwnDayAndKeepsARefund() async throws {
+        try await TreasurerScene.run { scene in
+            let gift = try await scene.cheque(20_000, on: "2031-02-11")
+            try await scene.change(gift, "refunds", #"{"amount": 5000, "date": "2031-02-13"}"#)
+            try await scene.change(gift, "bounce", #"{"date": "2031-02-20"}"#)
+            expect(try await scene.deposit([gift], on: "2031-02-12").status == 201, "it is recorded late")
+            expect(try await scene.changes(february) == ["bank": -5_000, "refunds": 5_000])
+            try await scene.change(gift, "correct", #"{"bouncedOn": "2031-03-02"}"#)
+            expect(try await scene.changes(march) == ["bank": -20_000, "gifts": 20_000])
+            try await scene.expectSumsToMatchLines()
+            let removal = try await scene.post("/v1" + scene.page(of: gift) + "/correct", #"{"status": "removed"}"#)
+            #expect(removal.text.contains("while it has refunds"))
+
+            try await scene.change(gift, "correct", #"{"status": "received"}"#)
+            expect(try await scene.changes(march) == [:])
+            try await scene.void(gift)
+            expect(try await scene.changes(february + "&to=2031-03-31") == ["bank": -5_000, "refunds": 5_000])
+        }
+    }
+
+    @Test func moneyThatIsHandedBackNeverReachesTheBank() async throws {
+        try await TreasurerScene.run { scene in
+            let (cheque, cash) = try await (scene.cheque(800), scene.cheque(100, method: "cash"))
+            let part = #"{"amount": 30, "date": "2031-03-06", "from": "hand"}"#
+            expect(try await scene.post("/v1" + scene.page(of: cheque) + "/refunds", part).text.contains("as a whole"))
+            try await scene.change(cheque, "refunds", #"{"amount": 800, "date": "2031-03-06", "from": "hand"}"#)
+            try await scene.change(cash, "refunds", part)
+            expect(try await scene.items("/undeposited-gifts").map { $0["amount"].int } == [70])
+            expect(try await scene.deposit([cash]).json["amount"].int == 70)
+            expect(try await scene.changes(march) == ["bank": 70, "gifts": -900, "refunds": 830])
+            try await scene.expectSumsToMatchLines()
+        }
+    }
+
+    @Test func aDayCanMoveIntoAndOutOfAClosedMonth() async throws {
+        try await TreasurerScene.run { scene in
+            let (early, late) = try await (scene.cheque(500, on: "2031-02-11"), scene.cheque(70))
+            try await scene.close("2031-02")
+            let closed = try await scene.everything(february)
+            try await scene.change(early, "correct", #"{"date": "2031-03-04"}"#)
+            try await scene.change(late, "correct", #"{"date": "2031-02-04", "method": "transfer"}"#)
+            expect(try await scene.everything(february) == closed)
+            expect(try await scene.changes(march) == ["bank": 70, "gifts": -70])
+            try await scene.expectSumsToMatchLines()
+        }
+    }
+
+    @Test func aVoidOfAnEarlierLevelIsABounceThatCanBeCorrected() async throws {
+        try await TreasurerScene.run { scene in
+            scene.server.backend.level = .wholeBooks
+            let (gift, other) = try await (scene.cheque(500), scene.cheque(70))
+            expect(try await scene.deposit([gift, other]).status == 201)
+            try await scene.void(gift)
+            let early = try await scene.post("/v1" + scene.page(of: other) + "/bounce", #"{"date": "2031-03-10"}"#)
+            #expect(early.code == "upgrade-not-finished")
+            scene.server.backend.level = .newest
+            expect(try await scene.get("/offline-payments/\(gift)").json["bouncedOn"].string == "2031-03-10")
+            expect(try await scene.breaches() == [])
+            for (status, total) in [("removed", 70), ("received", 570)] {
+                try await scene.change(gift, "correct", #"{"status": "\#(status)"}"#)
+                expect(try await scene.accounts(march).contains("bank 0 \(total) 0"))
+            }
+        }
+    }
+
+    @Test func aChequeFromBeforeTheFirstDayEntersTheBooksWithItsDeposit() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.put("/books/first-day", #"{"firstDay": "2031-03-01"}"#)
+            let (gift, tess) = try await (scene.cheque(500, on: "2031-02-27"), scene.browser())
+            expect(try await tess.open(scene.page(of: gift)).text.contains("Record its deposit"))
+            let form = try await tess.open("/organizations/\(scene.organization)/books/deposits?history").form()
+            expect(try await tess.send(form, ["gift-\(gift)": "yes"]).text.contains("Deposit of"))
+            expect(try await scene.accounts(march) == ["undeposited 500 0 500", "bank 0 500 0"])
+        }
+    }
+}
+
+extension TreasurerScene {
+    fileprivate func page(of payment: String) -> String { "/organizations/\(organization)/offline-payments/\(payment)" }
+
+    fileprivate func change(_ payment: String, _ verb: String, _ body: String) async throws {
+        try await create("/v1\(page(of: payment))/\(verb)", body)
+    }
+
+    /// Returns the debits less the credits of each account that changes in a period.
+    fileprivate func changes(_ query: String) async throws -> [String: Int] {
+        var changes: [String: Int] = [:]
+        for account in try await get("/books?" + query).json["accounts"].array ?? [] {
+            let (debits, credits) = (account["debits"].int ?? 0, account["credits"].int ?? 0)
+            if debits != credits { changes[account["account"].string ?? ""] = debits - credits }
+        }
+        return changes
+    }
+}
