@@ -5,7 +5,7 @@ internal import X509
 
 /// A cluster's certificate authority, which determines the nodes that belong to it.
 ///
-///     ‹directory›/ca.pem         the CA certificate: the only trust root of every node
+///     ‹directory›/ca.pem         the CA certificate, which every node trusts; two during a replacement
 ///     ‹directory›/ca.key         its key: needed only to issue certificates; keep it off the nodes
 ///     ‹directory›/node-‹id›.pem  a node's certificate: for node-‹id›, its hosts, and localhost
 ///     ‹directory›/node-‹id›.key  its key
@@ -15,7 +15,7 @@ internal import X509
 public struct CertificateAuthority: Sendable {
     /// The path of the CA certificate.
     public let certificateFile: String
-    private let certificate: Certificate
+    let certificate: Certificate
     private let key: Certificate.PrivateKey
 
     /// Certificate validity periods.
@@ -31,6 +31,8 @@ public struct CertificateAuthority: Sendable {
         public init() {}
     }
 
+    static let commonName = "Gala cluster authority"
+
     /// Opens the authority in a directory, creating the authority and the directory if necessary.
     ///
     /// - Throws: ``CertificateError/incomplete(_:)`` if only one of the certificate and its key exists. The existing
@@ -41,7 +43,7 @@ public struct CertificateAuthority: Sendable {
         now: Date = Date()
     ) throws(CertificateError) -> CertificateAuthority {
         try PrivateFile.createDirectory(directory)
-        return try create(at: "\(directory)/ca", named: "Gala cluster authority", lifetimes, now)
+        return try create(at: "\(directory)/ca", named: commonName, lifetimes, now)
     }
 
     /// - Parameter path: That of both files, without the extension.
@@ -58,9 +60,27 @@ public struct CertificateAuthority: Sendable {
         case (false, true): throw .incomplete(certificateFile)
         case (false, false): break
         }
-        let key = Certificate.PrivateKey(P256.Signing.PrivateKey())
-        let certificate = try wrappingErrors(certificateFile) {
-            let name = try DistinguishedName { CommonName(commonName) }
+        let key = newKey()
+        let certificate = try selfSigned(by: key, named: commonName, lifetimes, now)
+        try key.write(to: keyFile)
+        try Certificate.write([certificate], to: certificateFile)
+        return CertificateAuthority(certificateFile: certificateFile, certificate: certificate, key: key)
+    }
+
+    static func selfSigned(
+        by key: Certificate.PrivateKey,
+        named commonName: String,
+        _ lifetimes: Lifetimes,
+        _ now: Date
+    ) throws(CertificateError) -> Certificate {
+        let identifier = SubjectKeyIdentifier(hash: key.publicKey)
+        // TLS libraries look an issuer up by its subject, so authorities that are trusted together need different ones.
+        let unit = String(identifier.keyIdentifier.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }, radix: 16)
+        return try CertificateError.wrapping(commonName) {
+            let name = try DistinguishedName {
+                OrganizationalUnitName(unit)
+                CommonName(commonName)
+            }
             return try Certificate(
                 version: .v3,
                 serialNumber: Certificate.SerialNumber(),
@@ -72,13 +92,11 @@ public struct CertificateAuthority: Sendable {
                 extensions: Certificate.Extensions {
                     Critical(BasicConstraints.isCertificateAuthority(maxPathLength: 0))
                     Critical(KeyUsage(keyCertSign: true, cRLSign: true))
+                    identifier
                 },
                 issuerPrivateKey: key
             )
         }
-        try PrivateFile.write(try pem(of: key, keyFile), to: keyFile)
-        try PrivateFile.write(try pem(of: certificate, certificateFile), to: certificateFile)
-        return CertificateAuthority(certificateFile: certificateFile, certificate: certificate, key: key)
     }
 
     /// Opens the authority in a directory.
@@ -88,11 +106,11 @@ public struct CertificateAuthority: Sendable {
 
     static func open(at path: String) throws(CertificateError) -> CertificateAuthority {
         let (certificateFile, keyFile) = ("\(path).pem", "\(path).key")
-        let certificateText = try PrivateFile.readText(certificateFile)
-        let keyText = try PrivateFile.readText(keyFile)
-        let certificate = try wrappingErrors(certificateFile) { try Certificate(pemEncoded: certificateText) }
-        let key = try wrappingErrors(keyFile) { try Certificate.PrivateKey(pemEncoded: keyText) }
-        guard key.publicKey == certificate.publicKey else { throw .otherKey(keyFile) }
+        let trusted = try Certificate.read(certificateFile)
+        let key = try Certificate.PrivateKey.read(keyFile)
+        guard let certificate = trusted.first(where: { $0.publicKey == key.publicKey }) else {
+            throw .otherKey(keyFile)
+        }
         return CertificateAuthority(certificateFile: certificateFile, certificate: certificate, key: key)
     }
 
@@ -101,7 +119,8 @@ public struct CertificateAuthority: Sendable {
     /// - Parameters:
     ///   - node: The node's ID.
     ///   - directory: The output directory; created if missing.
-    ///   - hosts: The node's host names and IP addresses, in addition to `localhost` and `127.0.0.1`.
+    ///   - hosts: The node's host names and IP addresses, in addition to `localhost` and `127.0.0.1`. If it is
+    ///     empty, the node keeps the names of its certificates in the directory.
     /// - Returns: The files to configure the node with.
     public func issue(
         node: UInt64,
@@ -110,10 +129,10 @@ public struct CertificateAuthority: Sendable {
         lifetimes: Lifetimes = Lifetimes(),
         now: Date = Date()
     ) throws(CertificateError) -> NodeCertificateFiles {
+        let hosts = hosts.isEmpty ? IssuedCertificate.all(in: directory, of: node).flatMap(\.hosts) : hosts
         let subject = Subject(
             name: NodeCertificate.name(of: node),
-            alternativeNames: NodeCertificate.names(node, hosts: hosts),
-            usages: [.serverAuth, .clientAuth]
+            alternativeNames: NodeCertificate.names(node, hosts: hosts)
         )
         return try issue(subject, in: directory, lifetimes, now)
     }
@@ -122,7 +141,7 @@ public struct CertificateAuthority: Sendable {
         /// The common name, which also names the files.
         let name: String
         var alternativeNames: [GeneralName] = []
-        let usages: [ExtendedKeyUsage.Usage]
+        var usages: [ExtendedKeyUsage.Usage] = [.serverAuth, .clientAuth]
     }
 
     func issue(
@@ -138,12 +157,29 @@ public struct CertificateAuthority: Sendable {
             authority: certificateFile
         )
         if isValid(files, for: subject, until: now + Double(lifetimes.renewalDays) * Self.day) { return files }
-        let subjectKey = Certificate.PrivateKey(P256.Signing.PrivateKey())
-        let issued = try Self.wrappingErrors(files.certificate) {
+        let subjectKey = Self.newKey()
+        let issued = try sign(subject, subjectKey.publicKey, lifetimes, now)
+        // Write the key first: a key without its certificate is replaced next time, but a certificate without its key
+        // would look complete.
+        try subjectKey.write(to: files.key)
+        try Certificate.write([issued], to: files.certificate)
+        return files
+    }
+
+    func sign(
+        _ subject: Subject,
+        _ publicKey: Certificate.PublicKey,
+        _ lifetimes: Lifetimes,
+        _ now: Date
+    ) throws(CertificateError) -> Certificate {
+        guard certificate.notValidAfter > now else {
+            throw .malformed(certificateFile, "the authority has expired, and must be replaced")
+        }
+        return try CertificateError.wrapping(subject.name) {
             try Certificate(
                 version: .v3,
                 serialNumber: Certificate.SerialNumber(),
-                publicKey: subjectKey.publicKey,
+                publicKey: publicKey,
                 notValidBefore: now - Self.margin,
                 notValidAfter: min(now + Double(lifetimes.nodeDays) * Self.day, certificate.notValidAfter),
                 issuer: certificate.subject,
@@ -153,50 +189,29 @@ public struct CertificateAuthority: Sendable {
                     Critical(KeyUsage(digitalSignature: true))
                     try ExtendedKeyUsage(subject.usages)
                     if !subject.alternativeNames.isEmpty { SubjectAlternativeNames(subject.alternativeNames) }
+                    if let identifier = certificate.keyIdentifier { AuthorityKeyIdentifier(keyIdentifier: identifier) }
                 },
                 issuerPrivateKey: key
             )
         }
-        // Write the key first: a key without its certificate is replaced next time, but a certificate without its key
-        // would look complete.
-        try PrivateFile.write(try Self.pem(of: subjectKey, files.key), to: files.key)
-        try PrivateFile.write(try Self.pem(of: issued, files.certificate), to: files.certificate)
-        return files
     }
 
     /// Returns whether the files hold a matching key and certificate from this authority, for `subject`, valid past
     /// `date`.
     private func isValid(_ files: NodeCertificateFiles, for subject: Subject, until date: Date) -> Bool {
-        guard let certificateText = try? PrivateFile.readText(files.certificate),
-            let keyText = try? PrivateFile.readText(files.key),
-            let found = try? Certificate(pemEncoded: certificateText),
-            let foundKey = try? Certificate.PrivateKey(pemEncoded: keyText)
+        guard let found = Certificate.all(in: files.certificate).first,
+            let foundKey = try? Certificate.PrivateKey.read(files.key)
         else { return false }
-        let foundNames = (try? found.extensions.subjectAlternativeNames).map { Array($0) } ?? []
         return foundKey.publicKey == found.publicKey && found.notValidAfter > date
-            && found.commonNames == [subject.name] && foundNames == subject.alternativeNames
-            && certificate.publicKey.isValidSignature(found.signature, for: found)
+            && found.commonNames == [subject.name] && found.alternativeNames == subject.alternativeNames
+            && certificate.hasSigned(found)
     }
 
     // MARK: Helpers
 
-    private static let day: TimeInterval = 86_400
+    static let day: TimeInterval = 86_400
     /// Certificates are backdated by this much, to allow for clock skew between nodes.
     private static let margin: TimeInterval = 600
 
-    private static func wrappingErrors<R>(_ file: String, _ body: () throws -> R) throws(CertificateError) -> R {
-        do {
-            return try body()
-        } catch {
-            throw .malformed(file, "\(error)")
-        }
-    }
-
-    private static func pem(of key: Certificate.PrivateKey, _ file: String) throws(CertificateError) -> String {
-        try wrappingErrors(file) { try key.serializeAsPEM().pemString }
-    }
-
-    private static func pem(of certificate: Certificate, _ file: String) throws(CertificateError) -> String {
-        try wrappingErrors(file) { try certificate.serializeAsPEM().pemString }
-    }
+    static func newKey() -> Certificate.PrivateKey { Certificate.PrivateKey(P256.Signing.PrivateKey()) }
 }

@@ -1,5 +1,4 @@
 public import FoundationEssentials
-internal import SwiftASN1
 internal import X509
 
 /// The status of a certificate in a ``CertificateAuthority`` directory, for operators.
@@ -39,7 +38,7 @@ public struct CertificateSummary: Hashable, Sendable {
         Certificate.all(in: path).map(\.notValidAfter).min()
     }
 
-    /// Returns all certificates in a directory, sorted by file name.
+    /// Returns all certificates in a directory, sorted by file name, and then those in its nodes' folders.
     ///
     /// - Throws: If the directory has no readable CA certificate to verify them against.
     public static func list(
@@ -48,72 +47,47 @@ public struct CertificateSummary: Hashable, Sendable {
         now: Date = Date()
     ) throws(CertificateError) -> [CertificateSummary] {
         let nodeFile = "\(directory)/ca.pem"
-        let clients = Certificate.all(in: "\(directory)/\(ClientAuthority.fileName).pem").first
-        let nodes = clients != nil && !PrivateFile.exists(nodeFile) ? nil : try authority(in: nodeFile)
-        return PrivateFile.names(in: directory).filter { $0.hasSuffix(".pem") }.map { file in
-            let authority = ClientAuthority.owns(file: file) ? clients : nodes
-            return CertificateSummary(directory, file, authority: authority, lifetimes: lifetimes, now: now)
-        }
-    }
-
-    private static func authority(in file: String) throws(CertificateError) -> Certificate {
-        let text = try PrivateFile.readText(file)
-        do {
-            return try Certificate(pemEncoded: text)
-        } catch {
-            throw .malformed(file, "\(error)")
+        let clients = Certificate.all(in: "\(directory)/\(ClientAuthority.fileName).pem")
+        let nodes = !clients.isEmpty && !PrivateFile.exists(nodeFile) ? [] : try Certificate.read(nodeFile)
+        let files = PrivateFile.names(in: directory).filter { $0.hasSuffix(".pem") }
+        return (files + IssuedCertificate.filesInNodeFolders(of: directory)).flatMap { file in
+            let authorities = ClientAuthority.owns(file: file) ? clients : nodes
+            let found: [Certificate?] = file == "ca.pem" ? nodes : [Certificate.all(in: "\(directory)/\(file)").first]
+            return found.map { CertificateSummary(directory, file, $0, authorities, lifetimes: lifetimes, now: now) }
         }
     }
 
     private init(
         _ directory: String,
         _ file: String,
-        authority: Certificate?,
+        _ certificate: Certificate?,
+        _ authorities: [Certificate],
         lifetimes: CertificateAuthority.Lifetimes,
         now: Date
     ) {
         self.file = file
-        guard let text = try? PrivateFile.readText("\(directory)/\(file)"),
-            let certificate = try? Certificate(pemEncoded: text)
-        else {
+        guard let certificate else {
             (names, notAfter, state) = ([], nil, .unreadable)
             return
         }
-        names = Self.names(certificate)
+        names = certificate.commonNames + certificate.hosts.filter { !certificate.commonNames.contains($0) }
         notAfter = certificate.notValidAfter
         let renewal = now + Double(lifetimes.renewalDays) * 86_400
-        if authority?.publicKey.isValidSignature(certificate.signature, for: certificate) != true {
+        if !authorities.contains(where: { $0.hasSigned(certificate) }) {
             state = .foreign
         } else if certificate.notValidAfter <= now {
             state = .expired
         } else if certificate.notValidBefore > now {
             state = .early
-        } else if !Self.hasKey("\(directory)/\(file)", certificate, authority) {
+        } else if !authorities.contains(certificate), !Self.hasKey("\(directory)/\(file)", certificate) {
             state = .keyless
         } else {
             state = certificate.notValidAfter <= renewal ? .ending : .good
         }
     }
 
-    private static func names(_ certificate: Certificate) -> [String] {
-        var names = certificate.commonNames
-        guard let alternatives = try? certificate.extensions.subjectAlternativeNames else { return names }
-        for alternative in alternatives {
-            switch alternative {
-            case .dnsName(let name): if !names.contains(name) { names.append(name) }
-            case .ipAddress(let address): names.append(PrivateFile.addressText(Array(address.bytes)))
-            default: names.append("\(alternative)")
-            }
-        }
-        return names
-    }
-
-    /// Returns whether the matching key is next to the certificate. The CA key may be stored elsewhere.
-    private static func hasKey(_ path: String, _ certificate: Certificate, _ authority: Certificate?) -> Bool {
-        if certificate == authority { return true }
-        guard let text = try? PrivateFile.readText(path.dropLast(4) + ".key"),
-            let key = try? Certificate.PrivateKey(pemEncoded: text)
-        else { return false }
-        return key.publicKey == certificate.publicKey
+    /// Returns whether the matching key is next to the certificate.
+    private static func hasKey(_ path: String, _ certificate: Certificate) -> Bool {
+        (try? Certificate.PrivateKey.read(path.dropLast(4) + ".key"))?.publicKey == certificate.publicKey
     }
 }

@@ -23,9 +23,7 @@ package struct CertificateValidity: Hashable, Sendable {
         var authorities = Certificate.all(in: authorityFile)
         if let chainFile {
             let chain = Certificate.all(in: chainFile)
-            authorities.removeAll { authority in
-                !chain.contains { authority.publicKey.isValidSignature($0.signature, for: $0) }
-            }
+            authorities.removeAll { !chain.contains(where: $0.hasSigned) }
         }
         guard let start = authorities.map(\.notValidBefore).min(), let end = authorities.map(\.notValidAfter).max()
         else { return nil }

@@ -28,6 +28,23 @@ package enum PrivateFile {
 
     /// Writes a temporary file, syncs it, and renames it to `path`.
     package static func write(_ text: String, to path: String) throws(CertificateError) {
+        try write(text, to: path, like: nil)
+    }
+
+    /// Writes a file, or the target of a symbolic link, and keeps its owner and mode. A running node can therefore read
+    /// a file that root has replaced.
+    package static func replace(_ path: String, with text: String) throws(CertificateError) {
+        var status = stat()
+        guard stat(path, &status) == 0, let target = realpath(path, nil) else { return try write(text, to: path) }
+        defer { free(target) }
+        try write(text, to: String(cString: target), like: status)
+    }
+
+    static func move(_ path: String, to target: String) throws(CertificateError) {
+        guard rename(path, target) == 0 else { throw failure("rename", path) }
+    }
+
+    private static func write(_ text: String, to path: String, like previous: stat?) throws(CertificateError) {
         let temporary = "\(path).new"
         let descriptor = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw failure("create", temporary) }
@@ -41,8 +58,13 @@ package enum PrivateFile {
             guard count > 0 else { throw failure("write", temporary) }
             done += count
         }
+        if let previous {
+            guard fchown(descriptor, previous.st_uid, previous.st_gid) == 0,
+                fchmod(descriptor, previous.st_mode & 0o777) == 0
+            else { throw failure("keep the owner of", path) }
+        }
         guard fsync(descriptor) == 0 else { throw failure("synchronise", temporary) }
-        guard rename(temporary, path) == 0 else { throw failure("rename", temporary) }
+        try move(temporary, to: path)
     }
 
     /// Parses an IPv4 or IPv6 address; nil for anything else.

@@ -56,6 +56,7 @@ package final class Transport: Sendable {
     private let root: String
     private let token: any TokenSource
     private let client: HTTPClient
+    private let authority: AuthorityFile?
     private let preferred = Mutex(0)
 
     init(endpoints: [String], namespace: String, token: any TokenSource, options: KeyValueClient.Options) throws {
@@ -73,12 +74,18 @@ package final class Transport: Sendable {
         self.endpoints = endpoints.map { $0.hasSuffix("/") ? String($0.dropLast()) : $0 }
         (self.token, self.options) = (token, options)
         root = "/v1/namespaces/" + ByteString(namespace).percentEncoded
-        client = HTTPClient(eventLoopGroupProvider: .singleton, configuration: try Self.configuration(options))
+        authority = try options.authorityFile.map { file in
+            if let authority = AuthorityFile(file) { return authority }
+            throw ClientError(.invalidArgument, "authorityFile must be a file of PEM certificates: \(file)")
+        }
+        var configuration = Self.configuration(options)
+        configuration.tlsConfiguration = authority?.initial
+        client = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
     }
 
     deinit { client.shutdown().whenComplete { _ in } }
 
-    private static func configuration(_ options: KeyValueClient.Options) throws -> HTTPClient.Configuration {
+    private static func configuration(_ options: KeyValueClient.Options) -> HTTPClient.Configuration {
         var configuration = HTTPClient.Configuration()
         configuration.timeout.connect = TimeAmount(min(options.requestTimeout, .seconds(3)))
         configuration.timeout.read = TimeAmount(options.silenceTimeout)
@@ -87,14 +94,6 @@ package final class Transport: Sendable {
         // Each watch and each wait for a lock occupies a connection. A renewal must never queue behind them.
         configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = 65_536
         configuration.httpVersion = .http1Only
-        if let file = options.authorityFile {
-            guard let certificates = try? NIOSSLCertificate.fromPEMFile(file), !certificates.isEmpty else {
-                throw ClientError(.invalidArgument, "authorityFile must be a file of PEM certificates: \(file)")
-            }
-            var tls = TLSConfiguration.makeClientConfiguration()
-            tls.trustRoots = .certificates(certificates)
-            configuration.tlsConfiguration = tls
-        }
         return configuration
     }
 
@@ -166,6 +165,7 @@ package final class Transport: Sendable {
         mayRenew: Bool = true
     ) async throws -> HTTPClientResponse {
         var http = HTTPClientRequest(url: endpoint + root + request.path)
+        http.tlsConfiguration = authority?.replacement()
         http.method = HTTPMethod(rawValue: request.method)
         http.headers = ["User-Agent": "gala-swift-client", "Accept": request.accept]
         if let token = await token.current() { http.headers.add(name: "Authorization", value: "Bearer \(token)") }

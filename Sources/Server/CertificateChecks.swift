@@ -8,6 +8,8 @@ import GalaCertificates
 struct CertificateChecks {
     private static let warningDays = CertificateAuthority.Lifetimes().renewalDays
     private static let day = 86_400.0
+    private static let renewal =
+        "run galactl cert renew where ca.key is, and then galactl cert install on this node"
 
     let configuration: Configuration
     let now: Date
@@ -16,11 +18,12 @@ struct CertificateChecks {
         var checks: [SetupCheck] = []
         if let identity = configuration.identity {
             let chain = identity.certificate.chain
-            checks.append(check("node-certificate", chain, CertificateValidity(chainFile: chain)))
+            checks.append(check("node-certificate", chain, CertificateValidity(chainFile: chain), Self.renewal))
             checks.append(authority(identity.authority, signing: chain))
         }
         if let chain = configuration.httpCertificate?.chain {
-            checks.append(check("http-certificate", chain, CertificateValidity(chainFile: chain)))
+            let remedy = chain == configuration.identity?.certificate.chain ? Self.renewal : "replace it"
+            checks.append(check("http-certificate", chain, CertificateValidity(chainFile: chain), remedy))
         }
         if let file = configuration.etcd?.clientAuthority {
             checks.append(check("client-authority", file, CertificateValidity(authorityFile: file)))
@@ -36,25 +39,32 @@ struct CertificateChecks {
     }
 
     private func authority(_ file: String, signing chain: String) -> SetupCheck {
-        guard let validity = CertificateValidity(authorityFile: file, signing: chain) else {
-            let detail = "no authority in \(file) has signed \(chain): issue it again with galactl cert create-node"
-            return SetupCheck("node-authority", .failed, detail)
+        guard !TrustRoots(file: file).isAmbiguous else {
+            return SetupCheck("node-authority", .failed, "\(MaintenanceError.ambiguous(file))")
         }
-        return check("node-authority", file, validity)
+        guard let validity = CertificateValidity(authorityFile: file, signing: chain) else {
+            return SetupCheck("node-authority", .failed, "\(MaintenanceError.foreign(chain, authority: file))")
+        }
+        return check("node-authority", file, validity, "replace it with galactl cert replace-ca")
     }
 
-    private func check(_ name: String, _ file: String, _ validity: CertificateValidity?) -> SetupCheck {
+    private func check(
+        _ name: String,
+        _ file: String,
+        _ validity: CertificateValidity?,
+        _ remedy: String = "replace it"
+    ) -> SetupCheck {
         guard let validity else { return SetupCheck(name, .failed, "\(file) has no readable certificate: replace it") }
         let end = Self.text(validity.end)
         if validity.end <= now {
-            return SetupCheck(name, .failed, "\(file) expired at \(end), so new connections fail: replace it")
+            return SetupCheck(name, .failed, "\(file) expired at \(end), so new connections fail: \(remedy)")
         }
         if validity.start > now {
             let detail = "\(file) is not valid before \(Self.text(validity.start)): check this machine's clock"
             return SetupCheck(name, .failed, detail)
         }
         guard validity.end > now + Double(Self.warningDays) * Self.day else {
-            return SetupCheck(name, .warning, "\(file) expires at \(end), within \(Self.warningDays) days: replace it")
+            return SetupCheck(name, .warning, "\(file) expires at \(end), within \(Self.warningDays) days: \(remedy)")
         }
         return SetupCheck(name, .ok, "\(file) is valid until \(end)")
     }

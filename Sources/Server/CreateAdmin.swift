@@ -50,7 +50,7 @@ struct CreateAdmin: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let password = ProcessInfo.processInfo.environment[FirstAdministrator.variable] ?? Self.randomPassword()
+        let password = Self.newPassword()
         let account = try FirstAdministrator.account(named: username, password: password)
         let keys = try TokenKeys.generate()
         let tokens = await AccessTokens(keys: keys, cluster: clusterId)
@@ -81,8 +81,9 @@ struct CreateAdmin: AsyncParsableCommand {
         let authority: String?
     }
 
-    /// Returns a password with 120 random bits.
-    private static func randomPassword() -> String {
+    /// Returns the password from the environment, or else one with 120 random bits.
+    static func newPassword() -> String {
+        if let given = ProcessInfo.processInfo.environment[FirstAdministrator.variable] { return given }
         let letters = Array("abcdefghijkmnpqrstuvwxyz23456789")
         var random = SystemRandomNumberGenerator()
         return String((0..<24).map { _ in letters[Int.random(in: 0..<letters.count, using: &random)] })

@@ -21,17 +21,22 @@ struct EndTokens: ParsableCommand {
     var username = "admin"
 
     func run() throws {
-        guard let text = try? Data(contentsOf: URL(filePath: accounts)) else {
-            throw StartFailure("\(accounts) cannot be read")
-        }
-        let file: AccountFile
-        do throws(AccountFile.Unusable) { file = try AccountFile(text: text) } catch {
-            throw StartFailure("\(accounts): \(error)")
-        }
+        let file = try AccountFile.read(accounts)
         guard let ended = file.endingTokens(of: username) else {
             throw StartFailure("\(accounts) has no account named \"\(username)\"")
         }
-        try NewFile.write(try ended.text, to: accounts, replacing: true)
+        try NewFile.replace(accounts, with: ended.text)
         print("Revoked all tokens of \(username). This takes effect on each node once it has this file.")
+    }
+}
+
+extension AccountFile {
+    static func read(_ path: String) throws -> AccountFile {
+        guard let text = try? Data(contentsOf: URL(filePath: path)) else {
+            throw StartFailure("\(path) cannot be read")
+        }
+        do throws(Unusable) { return try AccountFile(text: text) } catch {
+            throw StartFailure("\(path): \(error)")
+        }
     }
 }

@@ -21,7 +21,7 @@ struct Gala: AsyncParsableCommand {
               gala sandbox --smtp 127.0.0.1:7202 --outbox var/outbox
             """,
         version: BuildInfo.summary(of: "gala"),
-        subcommands: [Serve.self, CreateAdmin.self, EndTokens.self, Sandbox.self],
+        subcommands: [Serve.self, CreateAdmin.self, ChangePassword.self, EndTokens.self, Sandbox.self],
         defaultSubcommand: Serve.self
     )
 

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import GalaCertificates
 import Glibc
 
 /// Writes secret files, which are readable only by their owner from creation.
@@ -12,6 +13,15 @@ enum NewFile {
         unlink(next)
         try make(text, next)
         guard rename(next, path) == 0 else { throw failure(path) }
+    }
+
+    /// Replaces a file that a running node may read, and keeps its owner.
+    static func replace(_ path: String, with text: Data) throws(StartFailure) {
+        do {
+            try PrivateFile.replace(path, with: String(decoding: text, as: UTF8.self) + "\n")
+        } catch {
+            throw StartFailure("\(error)")
+        }
     }
 
     /// Writes a set of files, none of which may exist: first a draft of each, then the renames in order. If a call is

@@ -157,6 +157,8 @@ struct Serve: AsyncParsableCommand {
     var ticketsOfferSeconds: String?
     @Option(help: ArgumentHelp("Access to /metrics: open, or token for operators only.", valueName: "word"))
     var httpMetrics: String?
+    @Option(help: ArgumentHelp("Operators' passwords: anywhere, or direct to refuse proxies.", valueName: "word"))
+    var securityOperatorLogin: String?
     @Option(help: ArgumentHelp("Declined cards per user in 10 minutes.", valueName: "number"))
     var securityDeclinesPerUser: String?
     @Option(help: ArgumentHelp("Declined cards per client address in 10 minutes.", valueName: "number"))
@@ -241,6 +243,7 @@ struct Serve: AsyncParsableCommand {
             .ticketsHoldSeconds: ticketsHoldSeconds, .ticketsPaymentSeconds: ticketsPaymentSeconds,
             .ticketsOfferSeconds: ticketsOfferSeconds,
             .httpMetrics: httpMetrics,
+            .securityOperatorLogin: securityOperatorLogin,
             .securityDeclinesPerUser: securityDeclinesPerUser,
             .securityDeclinesPerAddress: securityDeclinesPerAddress,
             .securityCommonPasswords: securityCommonPasswords,

@@ -94,6 +94,20 @@ import Testing
         #expect(settings["security", "secondFactor"]?.argument == (isNewLedger ? "admins" : nil))
     }
 
+    @Test(arguments: [true, false]) func onlyANewSiteGetsTheStricterRules(isNew: Bool) throws {
+        let (first, second) = (try Machine().installation, try Machine(node: 2).installation)
+        if !isNew { try first.changeState { $0.https = .caddy } }
+        try NewSiteSettings.apply(to: first)
+        try SharedSettings(of: first).apply(to: second)
+        #expect(try second.settings()["security", "operatorLogin"]?.argument == (isNew ? "direct" : nil))
+    }
+
+    @Test(arguments: ["2.6.2": true, "v2.7.6 h1:x": true, "": true, "v2.8.0 h1:x": false, "v2.11.1": false])
+    func onlyAnOldCaddyIsLimitedToHTTP1(version: String, isLimited: Bool) {
+        let caddy = Caddy(installation: Installation { _ in (true, version) })
+        #expect(caddy.protocolLimit(hasPeers: false).tls == (isLimited ? ["alpn http/1.1"] : []))
+    }
+
     @Test func caddyKeepsOtherSitesAndRestartsOnlyForAChange() throws {
         let machine = try Machine()
         try machine.installation.write("blog.example {\n}", to: "/etc/caddy/Caddyfile")

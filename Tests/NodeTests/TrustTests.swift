@@ -121,6 +121,33 @@ struct TrustTests {
         await cluster.stopAll()
     }
 
+    @Test("a peer's open connections end when its authority is retired")
+    func retired() async throws {
+        let cluster = try TestCluster(2)
+        let (own, leaked) = ("\(cluster.directory.path)/own", "\(cluster.directory.path)/leaked")
+        let firstFiles = try files(1, in: own)
+        let secondFiles = try CertificateAuthority.open(in: own).issue(node: 2, in: leaked)
+        _ = try CertificateMaintenance(directory: own).trustNewAuthority()
+        _ = try CertificateMaintenance(directory: own).issueFromNewAuthority()
+        // The second node's files never change, so it has no reason to reconnect.
+        try FileManager.default.copyItem(atPath: firstFiles.authority, toPath: leaked + "/ca.pem")
+        cluster.adjust = { $0.security = .mutualTLS(firstFiles) }
+        let first = try await cluster.start(NodeID(1))
+        cluster.adjust = {
+            $0.security = .mutualTLS(
+                .init(certificate: secondFiles.certificate, key: secondFiles.key, authority: leaked + "/ca.pem")
+            )
+        }
+        let second = try await cluster.start(NodeID(2))
+        try await eventually("both authorities are trusted") {
+            first.metrics.connects > 0 && second.metrics.connects > 0
+        }
+        let failures = second.metrics.connectFailures
+        _ = try CertificateMaintenance(directory: own).retireOldAuthority()
+        try await eventually("it must dial again, and is refused") { second.metrics.connectFailures > failures }
+        await cluster.stopAll()
+    }
+
     @Test("a node without usable certificate files does not start, and says so")
     func missingFiles() async throws {
         let cluster = try TestCluster(2)

@@ -118,6 +118,18 @@ def check_follower(folder, player):
     return report(folder, "follower", breaks), "the continued history"
 
 
+def check_operator(folder, player):
+    """With the recorded settings, none of the stricter rules for operators applies."""
+    yield
+    login = {name: player.variables[f"admin.{name}"] for name in ("username", "password")}
+    proxied = {"X-Forwarded-For": "192.0.2.1"}
+    token = {"Authorization": "Bearer " + player.variables["root.token"]}
+    responses = [player.deployment.send(1, "POST", "/v1/sessions", login, proxied)]
+    responses += [player.deployment.send(1, "GET", path, None, proxied | token) for path in ("/metrics", "/v1/backup")]
+    breaks = [(each.request, "/status", f"is {each.status}") for each in responses if each.status >= 300]
+    return report(folder, "operator", breaks), "the password and a token through a proxy"
+
+
 def check_openapi(folder, player):
     # The document depends on the settings, so it comes from a node that has the recorded ones.
     current = player.deployment.send(1, "GET", "/openapi.json").expect().json
@@ -156,6 +168,7 @@ SEPARATE = {
 SHARED = {
     "openapi": (check_openapi, "openapi.json.xz"),
     "follower": (check_follower, "start.json"),
+    "operator": (check_operator, "options.json.xz"),
     "books": (check_books, "start.json"),
     "closed": (check_closed, closed.FILE),
     "site": (check_site, "tables.json"),

@@ -61,6 +61,9 @@ public struct HTTPService: Service {
         var middleware: [any RouterMiddleware<APIContext>] = []
         if !options.trustedProxies.isEmpty { middleware.append(ForwardedClient(proxies: options.trustedProxies)) }
         if platform?.policy.knowsClientAddresses == true { middleware.append(PayerNetwork()) }
+        if platform?.policy.refusesProxiedOperators == true { middleware.append(OperatorProxyGuard()) }
+        let isSecure = options.tls != nil || platform?.site.hasPrefix("https:") == true
+        if isSecure { middleware.append(StrictTransport()) }
         middleware.append(RequestIdentity())
         middleware.append(observation)
         middleware.append(ProblemMiddleware())
@@ -76,10 +79,7 @@ public struct HTTPService: Service {
         )
         let site = options.hasSite ? platform : nil
         let pages = PageDispatcher(
-            sessions: PageSessions(
-                sessions: sessions,
-                isSecure: options.tls != nil || platform?.site.hasPrefix("https:") == true
-            ),
+            sessions: PageSessions(sessions: sessions, isSecure: isSecure),
             inspector: inspector,
             bodies: bodies,
             limit: users,
@@ -219,6 +219,7 @@ public struct HTTPService: Service {
                 metadata: ["incident": "\(incident.name)", "reason": "\(incident.detail)"]
             )
         }
+        async let _ = pageServices.api.sessions.users?.keyUsage.run()
         try await application().run()
     }
 

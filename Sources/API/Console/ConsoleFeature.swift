@@ -5,6 +5,6 @@ package enum ConsoleFeature: PageFeature {
     package static let pageGroups: [any PageGroup.Type] = [
         ModerationPages.self, ConsoleOverviewPages.self, ConsolePages.self, DebtPages.self, LedgerPages.self,
         PayoutQueuePages.self, ReconciliationPages.self, SettingsHistoryPages.self, SettingsPages.self,
-        NamespacePages.self, NamespaceContentPages.self, NamespaceAPIKeyPages.self,
+        NamespacePages.self, NamespaceContentPages.self, ConsoleAPIKeyPages.self,
     ]
 }

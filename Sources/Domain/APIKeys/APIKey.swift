@@ -6,11 +6,12 @@ package struct APIKeyID: Identifier {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A program's credential for one namespace or one organization. The record never changes, and revocation deletes it.
+/// A program's credential for a namespace, an organization or the cluster's operation. Revocation deletes the record.
 package struct APIKey: Record, Hashable {
     package enum Owner: Hashable, Sendable {
         case namespace(id: UInt64, name: String)
         case organization(OrganizationID)
+        case cluster
     }
 
     /// What the creator chooses.
@@ -40,6 +41,8 @@ package struct APIKey: Record, Hashable {
     package let creator: UserID
     package let createdAt: Instant
     package let expiresAt: Instant?
+    /// Accurate to about an hour. Nil if no use has been recorded.
+    package internal(set) var lastUsedAt: Instant?
     /// The secret has 256 random bits, so a fast digest is enough.
     let digest: [UInt8]
     package var unknownFields = UnknownFields()
@@ -61,8 +64,10 @@ package struct APIKey: Record, Hashable {
         name = try reader.text(2)
         if let organization = try reader.id(ifPresent: 3, as: OrganizationID.self) {
             owner = .organization(organization)
+        } else if let namespace = try reader.number(ifPresent: 4) {
+            owner = .namespace(id: namespace, name: try reader.text(5))
         } else {
-            owner = .namespace(id: try reader.number(4), name: try reader.text(5))
+            owner = .cluster
         }
         prefix = try reader.text(6)
         scopes = try reader.texts(7).compactMap(APIKeyScope.init)
@@ -70,6 +75,7 @@ package struct APIKey: Record, Hashable {
         createdAt = try reader.instant(9)
         expiresAt = try reader.instant(ifPresent: 10)
         digest = try reader.bytes(11)
+        lastUsedAt = try reader.instant(ifPresent: 12)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -84,6 +90,7 @@ package struct APIKey: Record, Hashable {
         writer.instant(9, createdAt)
         writer.instant(10, expiresAt)
         writer.bytes(11, digest)
+        writer.instant(12, lastUsedAt)
     }
 
     package var organization: OrganizationID? { if case .organization(let id) = owner { id } else { nil } }

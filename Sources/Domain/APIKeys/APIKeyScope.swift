@@ -6,7 +6,11 @@ package enum APIKeyScope: String, CaseIterable, Sendable {
     case readTickets = "tickets:read"
     case recordGifts = "gifts:record"
     case checkIn = "tickets:check-in"
+    case metrics
+    case backup
+    case cluster
 
+    package static let ofCluster: [APIKeyScope] = [.metrics, .backup, .cluster]
     package static let ofNamespaces: [APIKeyScope] = [.read, .write]
     package static let ofOrganizations: [APIKeyScope] = [.readGifts, .readTickets, .recordGifts, .checkIn]
 }

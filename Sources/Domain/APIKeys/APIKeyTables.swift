@@ -8,7 +8,7 @@ extension Table {
 /// All keys are in one bucket, so that one scan lists them for an admin.
 extension APIKey: TableRecord {
     enum List: UInt8 {
-        case namespace, organization, creator
+        case namespace, organization, creator, cluster
 
         var all: DomainKey { DomainKey(.apiKeyLists, in: Bucket(0)).appending(byte: rawValue) }
 
@@ -23,7 +23,7 @@ extension APIKey: TableRecord {
             "api-keys",
             key: "API key",
             value: .record(APIKey.self),
-            personalData: .erased("an organization's keys are deleted; a namespace's keep only an admin's id")
+            personalData: .erased("an organization's keys are deleted; the others keep only an admin's id")
         ),
         indexes: [lists]
     ) { key($0.id) }
@@ -31,7 +31,7 @@ extension APIKey: TableRecord {
     static let lists = TableIndex<APIKey>(
         .apiKeyLists,
         "api-key-lists",
-        key: "0 and namespace, 1 and organization, or 2 and creator │ API key",
+        key: "0 and namespace, 1 and organization, 2 and creator, or 3 and 0 for the cluster │ API key",
         entries: { key in
             [key.owner.list, List.creator.of(key.creator.rawValue)].map { IndexEntry($0.appending(key.id)) }
         },
@@ -50,6 +50,7 @@ extension APIKey.Owner {
         switch self {
         case .namespace(let id, _): APIKey.List.namespace.of(id)
         case .organization(let id): APIKey.List.organization.of(id.rawValue)
+        case .cluster: APIKey.List.cluster.of(0)
         }
     }
 }

@@ -10,7 +10,7 @@ package struct APIKeys: Sendable {
         package let secret: String
     }
 
-    /// The maximum number of keys of a namespace or an organization.
+    /// The maximum number of keys of one owner.
     package static let limit = 100
 
     private let services: Services
@@ -28,7 +28,9 @@ package struct APIKeys: Sendable {
     /// - Throws: `invalid`, `not-found`, `forbidden`, `too-many-api-keys`, `upgrade-not-finished`, or a store error.
     package func create(_ draft: APIKey.Draft, of owner: APIKey.Owner, _ actor: Actor) async throws -> Issued {
         try Self.validate(draft, of: owner)
-        guard services.database.level >= .namespaces else { throw DomainError.upgradeNotFinished }
+        let level: FeatureLevel = owner == .cluster ? .clusterKeys : .namespaces
+        guard services.database.level >= level else { throw DomainError.upgradeNotFinished }
+        if draft.scopes.contains(.backup), actor.session != nil { throw DomainError.notOperator }
         let secret = APIKeySecret(try await services.ids.mint(), random: secrets.random(APIKeySecret.randomBytes))
         let created = try await services.database.transact { txn in
             try await requireManager(of: owner, actor, txn)
@@ -91,10 +93,14 @@ package struct APIKeys: Sendable {
     }
 
     private static func validate(_ draft: APIKey.Draft, of owner: APIKey.Owner) throws(DomainError) {
-        var allowed = APIKeyScope.ofNamespaces
-        if case .organization = owner {
-            guard draft.prefix.isEmpty else { throw .invalid("/prefix", "invalid", "is only for a namespace's key") }
-            allowed = APIKeyScope.ofOrganizations
+        let (allowed, takesPrefix) =
+            switch owner {
+            case .namespace: (APIKeyScope.ofNamespaces, true)
+            case .organization: (APIKeyScope.ofOrganizations, false)
+            case .cluster: (APIKeyScope.ofCluster, false)
+            }
+        guard takesPrefix || draft.prefix.isEmpty else {
+            throw .invalid("/prefix", "invalid", "is only for a namespace's key")
         }
         guard !draft.scopes.isEmpty, draft.scopes.allSatisfy(allowed.contains) else {
             let names = allowed.map(\.rawValue).joined(separator: ", ")
@@ -139,7 +145,7 @@ package struct APIKeys: Sendable {
     /// Whether a key can be used, apart from its expiry.
     package enum Standing: Sendable {
         case valid, revoked
-        /// The creator of an organization's key is blocked or erased, or has left the organization.
+        /// The creator of an organization's key is blocked or erased, or has left the organization since.
         case suspended
     }
 
@@ -147,12 +153,31 @@ package struct APIKeys: Sendable {
         let snapshot = try await services.database.snapshot()
         guard let key = try await snapshot.apiKey(id) else { return .revoked }
         guard key.organization != nil else { return .valid }
-        return try await snapshot.creatorRole(of: key) == nil ? .suspended : .valid
+        guard try await snapshot.creatorRole(of: key) != nil else { return .suspended }
+        return try await snapshot.hasEnded(key) ? .suspended : .valid
+    }
+
+    /// Records that a key is in use, unless that was done within the last hour.
+    package func recordUse(of id: APIKeyID) async throws {
+        guard services.database.level >= .clusterKeys else { return }
+        _ = try await services.database.transact { txn in
+            guard let key = try await txn.apiKey(id) else { return }
+            let now = try await txn.now()
+            if let last = key.lastUsedAt, now < last.advanced(by: .seconds(3_600)) { return }
+            var used = key
+            used.lastUsedAt = now
+            try await txn.save(used, replacing: key)
+        }
     }
 
     private func digest(of secret: APIKeySecret) -> [UInt8] {
         secrets.digest(Array(secret.text.utf8), key: Array("gala api key".utf8))
     }
+}
+
+extension FeatureLevel {
+    /// The cluster's API keys, and the time of a key's last use.
+    fileprivate static let clusterKeys: FeatureLevel = 6
 }
 
 extension APIKeyID {
@@ -163,6 +188,13 @@ extension APIKeyID {
 extension RecordView {
     fileprivate func apiKey(_ id: APIKeyID) async throws(TransactionError) -> APIKey? {
         try await record(APIKey.self, at: APIKey.key(id))?.record
+    }
+
+    /// Returns whether an organization's key is from an earlier membership of its creator.
+    fileprivate func hasEnded(_ key: APIKey) async throws(TransactionError) -> Bool {
+        guard let organization = key.organization else { return false }
+        let membership = try await record(Membership.self, at: .memberships(key.creator).appending(organization))
+        return membership.map { $0.record.since > key.createdAt } ?? false
     }
 
     fileprivate func creatorRole(of key: APIKey) async throws(TransactionError) -> OrganizationRole? {
@@ -180,7 +212,12 @@ extension DomainError {
     fileprivate static let tooManyKeys = DomainError(
         .conflict,
         "too-many-api-keys",
-        "A namespace or an organization can have \(APIKeys.limit) API keys. Revoke one first."
+        "A namespace, an organization or the cluster can have \(APIKeys.limit) API keys. Revoke one first."
+    )
+    fileprivate static let notOperator = DomainError(
+        .forbidden,
+        "forbidden",
+        "A backup has all secrets, so only an operator's account can create this key. Run galactl api-key create on a node."
     )
     fileprivate static let notManager = DomainError(
         .forbidden,

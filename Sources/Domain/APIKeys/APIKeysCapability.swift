@@ -10,7 +10,7 @@ package enum APIKeysCapability: Capability {
 }
 
 extension APIKeysCapability: RightsProvider {
-    /// A namespace's key belongs to its application, and does not depend on the admin who created it.
+    /// A key of a namespace or the cluster belongs to its program, and does not depend on the admin who created it.
     package static let grants = [Grant("organization-api-keys", endsWith: [.block, .removal])]
 
     package static let unconditionalJobs: [JobKind] = []
@@ -21,7 +21,7 @@ extension APIKeysCapability: CarryOverProvider {
     package static var carriedTables: [CarriedTable] {
         [
             CarriedTable("api-keys") { row, live in
-                if try row.record(APIKey.self).namespace != nil { try live.keep(row) }
+                if try row.record(APIKey.self).organization == nil { try live.keep(row) }
             }
         ]
     }

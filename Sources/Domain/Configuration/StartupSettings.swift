@@ -37,7 +37,10 @@ package enum StartupSettings {
             reason: "It is an address, or describes the service at one. Secrets and users' data are sent there."
         ),
         Group(
-            names: ["http.trustedProxies", "http.metrics", "webhooks.privateAddresses", "outbound.proxy"],
+            names: [
+                "http.trustedProxies", "http.metrics", "security.operatorLogin", "webhooks.privateAddresses",
+                "outbound.proxy",
+            ],
             reason: "It depends on the network that each node is in, and protects that network."
         ),
         Group(

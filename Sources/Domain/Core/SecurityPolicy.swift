@@ -17,6 +17,8 @@ package struct SecurityPolicy: Hashable, Sendable {
     @Adjustable package var listsApprovedOnly = false
     /// Whether `/metrics` requires an operator's token.
     package var metricsRequireToken = false
+    /// Whether an operator's password works only in a request that no proxy has forwarded.
+    package var refusesProxiedOperators = false
 
     package init() {}
 }

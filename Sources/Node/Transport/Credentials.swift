@@ -11,6 +11,8 @@ final class Credentials {
     private var contexts: Contexts?
     /// The current reload error, remembered so that it is reported once.
     private var problem: String?
+    /// Whether the files were reloaded since the last ``poll()``.
+    private var hasChanged = false
     /// Called after changed files were read, with the error if they were unusable.
     var onReload: (String?) -> Void = { _ in }
 
@@ -27,7 +29,10 @@ final class Credentials {
             let found = try files.contents()
             if let contexts, found == contents { return contexts }
             let loaded = try Self.contexts(found)
-            if contexts != nil { onReload(nil) }
+            if contexts != nil {
+                hasChanged = true
+                onReload(nil)
+            }
             (contents, contexts, problem) = (found, loaded, nil)
             return loaded
         } catch {
@@ -36,6 +41,14 @@ final class Credentials {
             problem = "\(error)"
             return contexts
         }
+    }
+
+    /// Reads the files. Returns the trust roots if any file has changed since the last call.
+    func poll() -> TrustRoots? {
+        _ = try? current()
+        guard hasChanged, let contents else { return nil }
+        hasChanged = false
+        return TrustRoots(pem: contents.authority)
     }
 
     private static func contexts(_ files: NodeCertificateFiles.Contents) throws -> Contexts {

@@ -281,12 +281,12 @@ final class PeerConnection: ChannelInboundHandler {
         }
     }
 
-    private var peerNames: [String] {
-        guard let certificate = try? channel?.pipeline.syncOperations.nioSSL_peerCertificate(),
-            let bytes = try? certificate.toDERBytes()
-        else { return [] }
-        return NodeCertificate.hostNames(in: bytes)
+    /// In DER; empty if the peer has not presented one.
+    var peerCertificate: [UInt8] {
+        (try? channel?.pipeline.syncOperations.nioSSL_peerCertificate()?.toDERBytes()) ?? []
     }
+
+    private var peerNames: [String] { NodeCertificate.hostNames(in: peerCertificate) }
 
     private func names(_ node: NodeID) -> Bool {
         !isSecure || peerNames.contains(NodeCertificate.name(of: node.rawValue))

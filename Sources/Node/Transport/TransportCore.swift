@@ -117,6 +117,7 @@ final class TransportCore: @unchecked Sendable {
         timeoutTask = eventLoop.scheduleRepeatedTask(initialDelay: checkInterval, delay: checkInterval) {
             [weak self] _ in
             self?.checkTimeouts()
+            self?.applyChangedCertificates()
         }
         return ServerBootstrap(group: eventLoop)
             .serverChannelOption(.backlog, value: 256)
@@ -357,6 +358,23 @@ final class TransportCore: @unchecked Sendable {
             ]
         )
         events?.failed(peer, failure)
+    }
+
+    // MARK: Certificates
+
+    /// A handshake checks certificates only once, so a leaked key's connection would outlive its authority.
+    ///
+    /// The dialing side can reconnect without losing messages, and does so after any change. By the time an authority
+    /// is removed, members therefore have no incoming connection that depends on it.
+    private func applyChangedCertificates() {
+        guard let roots = credentials?.poll() else { return }
+        flush()
+        for link in links {
+            guard let connection = link.connection else { continue }
+            connection.close()
+            link.resetBackoff()
+        }
+        for connection in incoming where !roots.hasSigned(connection.peerCertificate) { connection.close() }
     }
 
     // MARK: Timeouts

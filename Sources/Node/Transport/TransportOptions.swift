@@ -33,7 +33,7 @@ public struct NodeAddress: Hashable, Sendable, CustomStringConvertible {
 
 /// How nodes authenticate each other.
 public enum TransportSecurity: Hashable, Sendable {
-    /// Mutual TLS. Changed files are reloaded for new connections.
+    /// Mutual TLS. Changed files are reloaded, and end the connections of peers that are no longer trusted.
     case mutualTLS(NodeCertificateFiles)
     /// No encryption or authentication. Only for tests on one machine.
     case plaintextForTests

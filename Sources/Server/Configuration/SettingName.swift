@@ -63,6 +63,7 @@ enum SettingName: String, CaseIterable {
     case ticketsPaymentSeconds = "tickets.paymentSeconds"
     case ticketsOfferSeconds = "tickets.offerSeconds"
     case httpMetrics = "http.metrics"
+    case securityOperatorLogin = "security.operatorLogin"
     case securityDeclinesPerUser = "security.declinesPerUser"
     case securityDeclinesPerAddress = "security.declinesPerAddress"
     case securityCommonPasswords = "security.commonPasswords"

@@ -12,6 +12,7 @@ extension SettingsValidator {
         policy.requiresAdminSecondFactor = isSet(.securitySecondFactor, to: "admins", default: "optional")
         policy.listsApprovedOnly = isSet(.eventsListing, to: "approved", default: "all")
         policy.metricsRequireToken = isSet(.httpMetrics, to: "token", default: "open")
+        policy.refusesProxiedOperators = isSet(.securityOperatorLogin, to: "direct", default: "anywhere")
         return policy
     }
 

@@ -89,6 +89,24 @@ import Testing
         }
     }
 
+    @Test func aUseIsRecordedOnceAnHourAndOnlyAtLevelSix() async throws {
+        try await withShop { server, client, key async throws in
+            func lastUse(after seconds: Int64) async throws -> Instant? {
+                server.advance(seconds: seconds)
+                try #require(try await client.send(.get, Self.shop, key.headers).status == 200)
+                try await server.users.keyUsage.flush()
+                return try await server.platform.apiKeys.key(certified: #require(APIKeyID(key.id)))?.lastUsedAt
+            }
+            server.backend.level = 5
+            #expect(try await lastUse(after: 0) == nil)
+            server.backend.level = .newest
+            let first = try #require(try await lastUse(after: 300))
+            #expect(try await client.send(.get, "/v1/api-keys/\(key.id)").json["lastUsedAt"].string == "\(first)")
+            #expect(try await lastUse(after: 3_000) == first)
+            #expect(try await lastUse(after: 601) ?? first > first)
+        }
+    }
+
     @Test func aCachedKeyExpires() async throws {
         try await withShop { server, client, _ async throws in
             let expiry = Instant(milliseconds: UInt64(server.now + 10) * 1_000)
@@ -114,17 +132,18 @@ import Testing
         }
     }
 
-    @Test func goingLiveKeepsOnlyTheKeysOfNamespaces() async throws {
+    @Test func goingLiveDropsOnlyTheKeysOfOrganizations() async throws {
         try await withShop { server, client, key async throws in
             let user = try await client.user("amelie")
             _ = try await client.apiKey(of: user.id, [.readGifts], as: user)
+            let metrics = try await client.clusterKey(.metrics)
             var carryOver = CarryOver(Capabilities.all)
             for row in server.backend.contents { try carryOver.read(row) }
             let live = ModelBackend()
             for row in try carryOver.finish(newSigningKey: { ([], []) }) { live.damage(row.key, row.entry.content) }
             let keys = APIKeys(Services(database: Database(live), ids: CountingIDs()), secrets: SystemSecrets())
             let all = try await keys.list(of: nil, PageRequest(), Actor(user: UserID(1), roles: .admin))
-            #expect(all.items.map(\.id.description) == [key.id])
+            #expect(all.items.map(\.id.description) == [key.id, metrics.id])
         }
     }
 
@@ -174,6 +193,19 @@ import Testing
                 }
             try #require(ended.status < 300, "\(ended.text)")
             #expect(try await client.send(.get, world.uri + "/gifts", key.headers).status == status)
+        }
+    }
+
+    @Test func aKeyDoesNotReturnWithItsCreator() async throws {
+        try await CharityWorld.run { world in
+            let (client, carl) = (world.client, try await world.add("carl", as: "manager"))
+            let old = try await client.apiKey(of: world.organization, [.readGifts], as: carl)
+            #expect(try await client.send(.delete, world.uri + "/members/\(carl.id)", as: world.owner).status == 204)
+            world.server.advance(seconds: 1)
+            try await world.put("/members/\(carl.id)", #"{"role": "manager"}"#)
+            let new = try await client.apiKey(of: world.organization, [.readGifts], as: carl)
+            #expect(try await client.send(.get, world.uri + "/gifts", old.headers).status == 403)
+            #expect(try await client.send(.get, world.uri + "/gifts", new.headers).status == 200)
         }
     }
 

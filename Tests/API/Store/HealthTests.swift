@@ -37,6 +37,8 @@ import Testing
                 state.readiness = [ReadinessCheck("disk", holds: false, detail: "1 % free")]
             }
             expect(try await client.send(.get, "/readyz").status == 503)
+            expect(try await client.send(.get, "/readyz?exclude=disk").status == 200)
+            expect(try await client.send(.get, "/readyz?exclude=store").status == 503)
             expect(try await client.send(.get, "/livez").status == 200)
         }
     }

@@ -30,6 +30,7 @@ def pages(sample):
     sections = ("keys", "leases", "locks", "api-keys", "deletion")
     return [
         ("console-namespaces", hana, "/console/namespaces"),
+        ("console-cluster-keys", hana, "/console/cluster/api-keys"),
         ("console-namespace", hana, base),
         ("console-namespace-key", hana, f"{base}/keys?key=config/greeting"),
         ("console-namespace-lease", hana, f"{base}/leases/{lease}"),

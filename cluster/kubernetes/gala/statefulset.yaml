@@ -101,8 +101,9 @@ spec:
           livenessProbe:
             <<: *probe
             failureThreshold: 12
+          # A node with a full disk still serves reads, and the disks of all nodes tend to fill together.
           readinessProbe:
-            httpGet: {path: /readyz, port: http, scheme: HTTPS}
+            httpGet: {path: "/readyz?exclude=disk", port: http, scheme: HTTPS}
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2

@@ -39,6 +39,7 @@ extension MenuEntry {
             covering: ["/console/nodes", "/console/verification"]
         ),
         MenuEntry("Failed jobs", "/console/jobs", in: .consoleCluster, rank: 50),
+        MenuEntry("Cluster keys", "/console/cluster/api-keys", in: .consoleCluster, rank: 60),
         MenuEntry("API reference", "/docs", in: .consoleCluster, rank: 90).leavingMenu,
     ]
 }

@@ -7,10 +7,10 @@ internal import Synchronization
 package final class APIKeyGrant: Hashable, Sendable {
     package let id: APIKeyID
     package let scopes: Set<APIKeyScope>
-    /// The id of the namespace. Nil for an organization's key.
+    /// The id of the namespace. Nil for other keys.
     package let namespace: UInt64?
     package let prefix: [UInt8]
-    /// Nil for a namespace's key.
+    /// Nil unless it is an organization's key.
     let acting: ActingKey?
     /// In Unix seconds, as is ``checkedUntil``.
     let expires: Int64
@@ -25,6 +25,9 @@ package final class APIKeyGrant: Hashable, Sendable {
         acting = key.organization.map { ActingKey(id: key.id.rawValue, name: key.name, organization: $0) }
         expires = key.expiresAt.map { Int64($0.milliseconds / 1_000) } ?? .max
     }
+
+    /// Whether the key depends on no user's rights: it is a namespace's or the cluster's.
+    var isIndependent: Bool { acting == nil }
 
     package static func == (a: APIKeyGrant, b: APIKeyGrant) -> Bool { a.id == b.id }
 

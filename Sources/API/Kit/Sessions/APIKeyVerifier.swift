@@ -6,9 +6,9 @@ internal import Synchronization
 
 /// Checks the secrets of API keys, and caches the results on this node.
 ///
-/// A namespace's key is trusted while the revocation log is fresh and does not name it, so it costs no read and no
-/// digest. An organization's key depends on its creator's rights, which are read for each request. Unknown secrets cost
-/// a read each, so they are limited for each client address.
+/// A key of a namespace or the cluster is trusted while the revocation log is fresh and does not name it, so it costs
+/// no read and no digest. An organization's key depends on its creator's rights, which are read for each request.
+/// Unknown secrets cost a read each, so they are limited for each client address.
 final class APIKeyVerifier: Sendable {
     /// Much shorter than the time for which the revocation log keeps an entry.
     private static let recheckSeconds: Int64 = 300
@@ -17,6 +17,7 @@ final class APIKeyVerifier: Sendable {
     private static let maxCertified = 10_000
 
     let verified = VerifiedTokens()
+    let usage: APIKeyUsage
     /// The keys of client certificates. They are not in ``verified``, where a bearer token could find them.
     private let certified = NIOLockedValueBox<[APIKeyID: Caller]>([:])
     private let keys: APIKeys
@@ -28,13 +29,14 @@ final class APIKeyVerifier: Sendable {
 
     init(_ keys: APIKeys, _ revocations: RevocationFollower, now: @escaping @Sendable () -> UInt64) {
         self.keys = keys
+        usage = APIKeyUsage(keys)
         self.revocations = revocations
         failures = RateLimiter(.init(name: "invalid-api-key", quota: 120, windowSeconds: 60), now: now)
     }
 
-    /// Returns whether a namespace's key is known to be valid, without waiting.
+    /// Returns whether a key is known to be valid, without waiting.
     func holds(_ key: APIKeyGrant, now: Int64) -> Bool {
-        key.namespace != nil && now < key.expires && now < key.checkedUntil.load(ordering: .relaxed)
+        key.isIndependent && now < key.expires && now < key.checkedUntil.load(ordering: .relaxed)
             && verdict(on: key) == .holds
     }
 
@@ -72,8 +74,11 @@ final class APIKeyVerifier: Sendable {
         guard let caller, let key = caller.key else { throw Problem.invalidKey }
         if holds(key, now: now) { return caller }
         guard now < key.expires, verdict(on: key) != .revoked, !isRejected(text, now) else { throw Problem.invalidKey }
+        if continuesDuringOutage(key, now) { return caller }
         switch try await keys.standing(of: key.id) {
-        case .valid: key.checkedUntil.store(now + Self.recheckSeconds, ordering: .relaxed)
+        case .valid:
+            key.checkedUntil.store(now + Self.recheckSeconds, ordering: .relaxed)
+            usage.note(key.id)
         case .suspended: throw Problem.suspendedKey
         case .revoked:
             reject(text, now)
@@ -82,11 +87,21 @@ final class APIKeyVerifier: Sendable {
         return caller
     }
 
+    /// Metrics matter most while the store is unavailable. A key that can read nothing else therefore stays valid then,
+    /// as long as it is in constant use. It is checked again as soon as the revocation log can be read.
+    private func continuesDuringOutage(_ key: APIKeyGrant, _ now: Int64) -> Bool {
+        guard key.scopes == [.metrics], verdict(on: key) == nil,
+            now < key.checkedUntil.load(ordering: .relaxed) + Self.recheckSeconds
+        else { return false }
+        key.checkedUntil.store(now, ordering: .relaxed)
+        return true
+    }
+
     /// Returns whether a key has ended since it was accepted. It is false while the store is unavailable.
     func hasEnded(_ key: APIKeyGrant, now: Int64) async -> Bool {
         let verdict = verdict(on: key)
         if now >= key.expires || verdict == .revoked { return true }
-        if key.namespace != nil, verdict == .holds { return false }
+        if key.isIndependent, verdict == .holds { return false }
         return (try? await keys.standing(of: key.id)) ?? .valid != .valid
     }
 
@@ -126,7 +141,7 @@ extension Problem {
     static var invalidKey: Problem { invalidToken.detailed("The API key is unknown, revoked or expired.") }
 
     fileprivate static var suspendedKey: Problem {
-        forbidden.detailed("The key's creator can no longer act for the organization. Ask a manager for a new key.")
+        forbidden.detailed("The key has ended with its creator's rights or password. Ask a manager for a new key.")
     }
 
     func detailed(_ detail: String) -> Problem {

@@ -113,11 +113,16 @@ public struct AccountFile: Sendable {
 
     /// Returns a copy in which the named account's tokens are revoked, or nil if there is no such account.
     public func endingTokens(of username: String) -> AccountFile? {
+        accounts[username].flatMap { settingPassword($0.password, of: username) }
+    }
+
+    /// Like ``endingTokens(of:)``, and sets the account's password.
+    package func settingPassword(_ password: PasswordHash, of username: String) -> AccountFile? {
         guard let old = accounts[username] else { return nil }
         let new = Account(
             id: old.id,
             username: old.username,
-            password: old.password,
+            password: password,
             role: old.role,
             tokenEpoch: old.tokenEpoch &+ 1
         )

@@ -85,7 +85,8 @@ package struct Authentication: RouterMiddleware {
     }
 }
 
-/// Rejects callers that lack a role. A namespace's key passes, because ``Authentication`` admits it only to its routes.
+/// Rejects callers that lack a role. A key of a namespace or the cluster passes, because ``Authentication`` admits it
+/// only to its routes.
 package struct RequiredRole: RouterMiddleware {
     package typealias Context = APIContext
 
@@ -100,7 +101,9 @@ package struct RequiredRole: RouterMiddleware {
         context: APIContext,
         next: NextResponder
     ) async throws -> Response {
-        guard context.caller?.role == role || context.caller?.key?.namespace != nil else { throw Problem.forbidden }
+        guard context.caller?.role == role || context.caller?.key?.isIndependent == true else {
+            throw Problem.forbidden
+        }
         return try await next(request, context)
     }
 }

@@ -11,8 +11,10 @@ public final class Operators: Sendable {
     /// Replaces the accounts. Takes effect immediately for logins and tokens.
     public func replace(_ file: AccountFile) { self.file.withLockedValue { $0 = file } }
 
-    /// Returns the account with this exact name, if any.
-    package func account(named username: String) -> Account? { file.withLockedValue { $0.account(named: username) } }
+    /// Returns the account with this exact name, if it may log in. See ``OperatorProxyGuard``.
+    package func account(named username: String) -> Account? {
+        OperatorProxyGuard.isForwarded ? nil : file.withLockedValue { $0.account(named: username) }
+    }
 
     /// Returns whether an account has this name, ignoring case. A user with the same name could not log in.
     func hasAccount(folded name: String) -> Bool { file.withLockedValue { $0.hasAccount(folded: name) } }

@@ -10,6 +10,8 @@ public struct UserAccounts: Sendable {
     public let revocations: RevocationFollower
     let keys: APIKeyVerifier
 
+    package var keyUsage: APIKeyUsage { keys.usage }
+
     /// - Parameter longestTokenSeconds: The maximum lifetime of an access token on any node.
     public init(_ services: Services, longestTokenSeconds: Int64 = 86_400) {
         self.init(services, longestToken: .seconds(longestTokenSeconds), now: { ContinuousClock.now })

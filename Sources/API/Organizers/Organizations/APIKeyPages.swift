@@ -26,6 +26,7 @@ struct APIKeyPages: OrganizerPageGroup {
         let rights: String
         let creator: String
         let status: String
+        let lastUse: String
     }
 
     private struct Choice: Sendable {
@@ -58,7 +59,8 @@ struct APIKeyPages: OrganizerPageGroup {
                     name: key.name,
                     rights: key.scopes.map(Self.label).joined(separator: ". "),
                     creator: creators[key.creator] ?? "a former member",
-                    status: try await status(of: key, clock)
+                    status: try await status(of: key, clock),
+                    lastUse: key.lastUsedAt.map { "Last used around \(clock.text($0))." } ?? "No use is recorded."
                 )
             )
         }
@@ -117,7 +119,7 @@ struct APIKeyPages: OrganizerPageGroup {
     private func status(of key: APIKey, _ clock: EventTimeFormatter) async throws -> String {
         if let expiry = key.expiresAt, expiry <= platform.services.now { return "Expired on \(clock.text(expiry))." }
         guard try await platform.apiKeys.standing(of: key.id) == .valid else {
-            return "It does not work, because its creator can no longer act for the organization."
+            return "It does not work, because its creator was removed, blocked or signed out everywhere."
         }
         return key.expiresAt.map { "Valid until \(clock.text($0))." } ?? "It does not expire."
     }
@@ -128,7 +130,7 @@ struct APIKeyPages: OrganizerPageGroup {
         case .readTickets: "Read tickets and guest lists"
         case .recordGifts: "Record offline gifts"
         case .checkIn: "Check guests in"
-        case .read, .write: scope.rawValue
+        case .read, .write, .metrics, .backup, .cluster: scope.rawValue
         }
     }
 }

@@ -6,8 +6,9 @@ internal import KVService
 package struct APIKeyRoutes: CoreRouteGroup {
     package static let title = "API keys"
     package static let about = """
-        A program sends its key's secret as a bearer token. A key belongs to a namespace or to an organization, and can \
-        call only the routes that name one of its scopes. Admins manage all keys, and managers those of their organization.
+        A program sends its key's secret as a bearer token. A key belongs to a namespace, an organization or the \
+        cluster, and can call only the routes that name one of its scopes. \
+        Admins manage all keys, and managers those of their organization.
         """
     package static let problems = [tooManyKeys]
 
@@ -31,7 +32,7 @@ package struct APIKeyRoutes: CoreRouteGroup {
         [
             Route(
                 .post(Self.path),
-                "Creates a key for a namespace or an organization.",
+                "Creates a key for a namespace, an organization or the cluster.",
                 details: """
                     Only this response has the secret. If it is lost, revoke the key and create another. An \
                     organization's key acts for the caller, who must be one of its managers.
@@ -69,7 +70,8 @@ package struct APIKeyRoutes: CoreRouteGroup {
     @Sendable private func create(_ call: Call<NewKey>) async throws -> APIKeys.Issued {
         let (new, actor) = (call.body, try call.actor())
         if let id = new.organization { return try await keys.create(new.draft, of: .organization(id), actor) }
-        return try await namespaceKeys.create(new.draft, in: new.namespace ?? "", actor)
+        if let name = new.namespace { return try await namespaceKeys.create(new.draft, in: name, actor) }
+        return try await keys.create(new.draft, of: .cluster, actor)
     }
 
     @Sendable private func list(_ call: Call<Void>) async throws -> Page<APIKey> {
@@ -97,7 +99,8 @@ package struct APIKeyRoutes: CoreRouteGroup {
             let scopes = body.required(
                 "scopes",
                 .list(of: .choice(APIKeyScope.self), 1...APIKeyScope.allCases.count, unit: "scopes"),
-                "`read` and `write` are for a namespace, and the others for an organization."
+                "`read` and `write` are for a namespace. `metrics`, `backup` and `cluster` are for the cluster, "
+                    + "whose keys name no owner. The others are for an organization."
             )
             let prefix = body.optional(
                 "prefix",
@@ -105,11 +108,12 @@ package struct APIKeyRoutes: CoreRouteGroup {
                 "Limits a namespace's key to the keys and locks that begin with it."
             )
             let expiresAt = body.alternative("expiresAt", .time, "Without it, the key is valid until it is revoked.")
+            let isForCluster = namespace == nil && scopes.allSatisfy(APIKeyScope.ofCluster.contains)
             body.check(
-                (namespace == nil) != (organization == nil),
+                isForCluster || (namespace == nil) != (organization == nil),
                 at: "namespace",
                 code: "invalid",
-                "exactly one of namespace and organizationId is required"
+                "exactly one of namespace and organizationId is required, except for the cluster's scopes"
             )
             let draft = APIKey.Draft(name: name, scopes: scopes, prefix: prefix ?? "", expiresAt: expiresAt)
             return NewKey(draft: draft, namespace: namespace, organization: organization)
@@ -132,6 +136,7 @@ package struct APIKeyRoutes: CoreRouteGroup {
             .member("scopes", .list(of: .text)) { key($0).scopes.map(\.rawValue) },
             .time("createdAt") { key($0).createdAt }, .id("createdBy") { key($0).creator },
             .time("expiresAt", .orNull) { key($0).expiresAt },
+            .time("lastUsedAt", .orAbsent, "Accurate to about an hour.") { key($0).lastUsedAt },
         ]
     }
 }

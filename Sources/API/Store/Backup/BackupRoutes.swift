@@ -12,7 +12,8 @@ package struct BackupRoutes: CoreRouteGroup {
     static let title = "Backup"
     static let about = """
         `galactl backup` uses these routes. The rows contain password hashes and other secrets, so only the operators \
-        in the accounts file may call them. Until a restore is complete, all other routes respond with 503 `restoring`.
+        in the accounts file may call them, or create a key that does. \
+        Until a restore is complete, all other routes respond with 503 `restoring`.
         """
     static let problems: [ProblemKind] = [refused] + FollowerRoutes.problems
 
@@ -50,7 +51,7 @@ package struct BackupRoutes: CoreRouteGroup {
         cluster = platform.cluster
     }
 
-    var routes: [Route] { backupRoutes + following.routes + restoreRoutes }
+    var routes: [Route] { (backupRoutes + following.routes).map { $0.allowingKeys(.backup) } + restoreRoutes }
 
     func metrics() async -> [MetricFamily] { monitor.metrics }
 

@@ -38,7 +38,7 @@ package struct BackfillRoutes: CoreRouteGroup {
             Route(.get("/v1/cluster/backfills"), "Lists all backfills.", for: .admins, reply: .value(Self.list)) { _ in
                 try await backfills.statuses()
             }
-        ]
+        ].map { $0.allowingKeys(.cluster) }
     }
 
     func setupChecks() async -> [SetupCheck] {

@@ -40,7 +40,7 @@ package struct ComparisonRoutes: CoreRouteGroup {
             ) { _ in
                 try Self.check(try await database.compareReplicas())
             },
-        ]
+        ].map { $0.allowingKeys(.cluster) }
     }
 
     private static let results = ResponseSchema<[ComparisonResult]>(

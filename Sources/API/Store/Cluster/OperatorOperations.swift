@@ -19,23 +19,30 @@ package struct OperatorOperations: CoreRouteGroup {
     }
 
     var routes: [Route] {
-        let administration = [cluster, diagnostics, transfer, drain("drain"), drain("undrain"), finalize] + membership
-        return (monitoring + administration + (hasPlatform ? [verify] : [])).map { Route(described: $0) }
+        let administration = [diagnostics, transfer, drain("drain"), drain("undrain"), finalize] + membership
+        return probes.map { Route(described: $0) } + [
+            metrics, Route(described: cluster).allowingKeys(.cluster, .backup),
+        ]
+            + (administration + (hasPlatform ? [verify] : [])).map { Route(described: $0).allowingKeys(.cluster) }
     }
 
-    private var monitoring: [Operation] {
+    private var metrics: Route {
+        let summary = "Returns the node's metrics in the Prometheus text format."
+        let route = Route(described: text("/metrics", summary, for: metricsAccess))
+        return metricsAccess == .nobody ? route : route.allowingKeys(.metrics)
+    }
+
+    private var probes: [Operation] {
         var ready = text(
             "/readyz",
             "Reports whether this node is ready for requests and knows a leader for every partition.",
             notReady: "Not ready."
         )
         ready.query = [
-            ParameterDescription(name: "verbose", schema: .string(), about: "If present, lists each check on a line.")
+            ParameterDescription(name: "verbose", schema: .string(), about: "If present, lists each check on a line."),
+            ParameterDescription(name: "exclude", schema: .string(), about: "A check to ignore, such as `disk`."),
         ]
-        return [
-            checkingClient(text("/livez", "Succeeds as long as the process is alive.")), checkingClient(ready),
-            text("/metrics", "Returns the node's metrics in the Prometheus text format.", for: metricsAccess),
-        ]
+        return [checkingClient(text("/livez", "Succeeds as long as the process is alive.")), checkingClient(ready)]
     }
 
     private func checkingClient(_ probe: Operation) -> Operation {

@@ -54,10 +54,11 @@ package struct HealthRoutes: Sendable {
 
     /// Returns 200 if this node knows a leader for every partition and passes all other readiness checks.
     ///
-    /// With `?verbose`, the body has one line per check.
+    /// With `?verbose`, the body has one line per check. `?exclude=NAME` leaves one out.
     private func ready(_ request: Request, _ context: APIContext) async throws -> Response {
         if let refusal = try Self.refusal(request, context) { return refusal }
-        let checks = await cluster.checks()
+        let excluded = try Query(of: request).text("exclude")
+        let checks = await cluster.checks().filter { $0.name != excluded }
         let isReady = checks.allSatisfy(\.holds)
         var text = ""
         if try Query(of: request).contains("verbose") {

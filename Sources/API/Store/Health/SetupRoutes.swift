@@ -42,7 +42,7 @@ package struct SetupRoutes {
             ) { _ in
                 await platform.setupChecks(of: groups, hasSite: hasSite)
             }
-        ]
+        ].map { $0.allowingKeys(.cluster) }
     }
 }
 
@@ -67,6 +67,12 @@ extension CorePlatform {
                 policy.metricsRequireToken,
                 ok: "/metrics requires a token",
                 warning: "anybody who reaches this node can read /metrics: set http.metrics to token"
+            ),
+            SetupCheck(
+                "operator-login",
+                policy.refusesProxiedOperators,
+                ok: "operators' passwords are refused through a proxy",
+                warning: "an operator's password works through the public proxy: set security.operatorLogin to direct"
             ),
         ]
     }

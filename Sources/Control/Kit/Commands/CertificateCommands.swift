@@ -4,8 +4,11 @@ import GalaCertificates
 struct CertificateCommands: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "cert",
-        abstract: "Create and list the certificates that authenticate nodes and clients.",
-        subcommands: [CreateAuthority.self, CreateNode.self, CreateClientAuthority.self, CreateClient.self, List.self]
+        abstract: "Create, renew and list the certificates that authenticate nodes and clients.",
+        subcommands: [
+            CreateAuthority.self, CreateNode.self, Renew.self, ReplaceAuthority.self, Install.self,
+            CreateClientAuthority.self, CreateClient.self, List.self,
+        ]
     )
 
     struct CreateAuthority: AsyncParsableCommand {
@@ -37,8 +40,8 @@ struct CertificateCommands: AsyncParsableCommand {
             commandName: "create-node",
             abstract: "Create a node's certificate and key unless valid ones exist.",
             discussion: """
-                The certificate covers the node, localhost, 127.0.0.1 and every --host. A certificate that expires \
-                within a month is renewed; nodes reload it without a restart.
+                The certificate covers the node, localhost, 127.0.0.1 and every --host. Without --host, it keeps \
+                the names of the node's certificate in the directory. One that expires within a month is renewed.
 
                 EXAMPLE
                   galactl cert create-node 1 --directory security --host node1.example.org
@@ -53,14 +56,21 @@ struct CertificateCommands: AsyncParsableCommand {
         var host: [String] = []
 
         func run() async throws {
-            do throws(CertificateError) {
+            try reportingErrors {
                 let authority = try CertificateAuthority.open(in: directory)
                 let files = try authority.issue(node: node, hosts: host, in: directory)
+                try files.verify()
                 print(files.certificate)
                 print(files.key)
-            } catch {
-                throw Failure.failed("\(error)")
             }
+        }
+    }
+
+    static func reportingErrors<Value>(_ body: () throws -> Value) throws -> Value {
+        do {
+            return try body()
+        } catch {
+            throw Failure.failed("\(error)")
         }
     }
 }

@@ -97,6 +97,8 @@ struct Doctor: AsyncParsableCommand {
         }
         views.append(try ClusterView(await cluster.request(endpoint, .GET, "/v1/cluster")))
         let read = try await cluster.request(endpoint, .GET, "/v1/kv?limit=1")
+        // An API key with the scope `cluster` reads no data.
+        if read.status == 403 { return findings }
         findings.append(
             Finding(
                 subject: endpoint,

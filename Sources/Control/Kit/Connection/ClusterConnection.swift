@@ -25,16 +25,17 @@ struct ClusterConnection {
     private let token: OperatorToken
     private let timeout: TimeAmount
     private let client: HTTPClient
+    private let authorities: AuthorityFile?
 
     /// - Parameters:
     ///   - credentials: Used to log in again when the token has expired.
-    ///   - authorities: Trusted CAs for HTTPS; nil for the system's trust store.
+    ///   - authorities: The file of trusted CAs for HTTPS; nil for the system's trust store.
     ///   - addresses: Where to reach some hosts, in place of the DNS.
     init(
         endpoints: [String],
         token: String?,
         credentials: Credentials? = nil,
-        authorities: [NIOSSLCertificate]? = nil,
+        authorities: String? = nil,
         addresses: [String: String] = [:],
         timeoutSeconds: Int
     ) {
@@ -49,11 +50,8 @@ struct ClusterConnection {
         configuration.dnsOverride = addresses
         // Fail over to the next node instead of reconnecting.
         configuration.connectionPool.retryConnectionEstablishment = false
-        if let authorities {
-            var tls = TLSConfiguration.makeClientConfiguration()
-            tls.trustRoots = .certificates(authorities)
-            configuration.tlsConfiguration = tls
-        }
+        self.authorities = authorities.flatMap { AuthorityFile($0) }
+        configuration.tlsConfiguration = self.authorities?.initial
         client = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
     }
 
@@ -119,6 +117,7 @@ struct ClusterConnection {
         _ progress: ProgressStream?
     ) async throws -> Response {
         var request = HTTPClientRequest(url: endpoint + path)
+        request.tlsConfiguration = authorities?.replacement()
         request.method = method
         request.headers = HTTPHeaders(headers)
         request.headers.add(name: "User-Agent", value: "galactl")
@@ -161,5 +160,9 @@ struct ClusterConnection {
 extension ClusterConnection: TokenSource {
     func current() async -> String? { await token.text }
 
-    func renew(at endpoint: String) async -> Bool { await token.renew(at: endpoint, client, timeout: timeout) }
+    func renew(at endpoint: String) async -> Bool {
+        var request = HTTPClientRequest(url: endpoint + "/v1/sessions")
+        request.tlsConfiguration = authorities?.replacement()
+        return await token.renew(request, client, timeout: timeout)
+    }
 }

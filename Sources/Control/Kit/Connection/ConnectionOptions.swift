@@ -1,6 +1,6 @@
 import ArgumentParser
 import FoundationEssentials
-import NIOSSL
+import GalaClient
 
 enum OutputFormat: String, ExpressibleByArgument, CaseIterable {
     case table
@@ -97,13 +97,13 @@ struct ConnectionOptions: ParsableArguments {
         return (authority ?? ProcessInfo.processInfo.environment["GALA_AUTHORITY"] ?? known)?.nonEmpty
     }
 
-    /// Returns the trusted CAs; nil for the system's trust store.
-    func authorities(_ credentials: Credentials? = Credentials.find()) throws -> [NIOSSLCertificate]? {
+    /// Returns the file of trusted CAs after checking it; nil for the system's trust store.
+    func authorities(_ credentials: Credentials? = Credentials.find()) throws -> String? {
         guard let file = authorityFile(credentials) else { return nil }
-        guard let certificates = try? NIOSSLCertificate.fromPEMFile(file), !certificates.isEmpty else {
+        guard AuthorityFile(file) != nil else {
             throw ValidationError("--authority must be a file of PEM certificates, but \(file) is not")
         }
-        return certificates
+        return file
     }
 
     /// Runs `body` with a connection and closes it afterwards.

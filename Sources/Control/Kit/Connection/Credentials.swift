@@ -10,6 +10,8 @@ struct Credentials: Decodable {
     let endpoint: String?
     /// The CA file for HTTPS; nil for the system's trust store.
     let authority: String?
+    /// The file in which ``find(in:)`` has found them.
+    private(set) var path: String?
 
     /// The search path: the `make run` location, then the Debian package's.
     private static let paths = ["var/admin.json", "/etc/gala/admin.json"]
@@ -18,9 +20,18 @@ struct Credentials: Decodable {
     static func find(in paths: [String] = paths) -> Self? {
         for path in paths {
             guard let text = try? Data(contentsOf: URL(filePath: path)) else { continue }
-            if let found = try? JSONDecoder().decode(Self.self, from: text) { return found }
+            guard var found = try? JSONDecoder().decode(Self.self, from: text) else { continue }
+            found.path = path
+            return found
         }
         return nil
+    }
+
+    /// The password that the file has now, provided that it is still for the same account and cluster.
+    var currentPassword: String? {
+        guard let path, let current = Self.find(in: [path]), current.username == username, current.endpoint == endpoint
+        else { return password }
+        return current.password
     }
 
     /// Returns a credentials file that exists but that the current user cannot read.

@@ -3,7 +3,7 @@ import GalaClient
 import NIOHTTP1
 
 struct APIKeyRow: TableRow {
-    static let heading = ["ID", "NAME", "BELONGS TO", "PREFIX", "SCOPES", "CREATED", "EXPIRES"]
+    static let heading = ["ID", "NAME", "BELONGS TO", "PREFIX", "SCOPES", "CREATED", "EXPIRES", "LAST USED"]
 
     let id: String
     let name: String
@@ -14,13 +14,15 @@ struct APIKeyRow: TableRow {
     let createdAt: String
     let createdBy: String?
     let expiresAt: String?
+    let lastUsedAt: String?
     /// Only when the key is created.
     let secret: String?
 
     var cells: [String] {
-        let owner = organizationId.map { "organization \($0)" } ?? "namespace \(namespace ?? "(deleted)")"
+        let owner = organizationId.map { "organization \($0)" } ?? namespace.map { "namespace \($0)" } ?? "cluster"
         return [
             id, name, owner, prefix?.nonEmpty ?? "-", scopes.joined(separator: ","), createdAt, expiresAt ?? "never",
+            lastUsedAt ?? "-",
         ]
         .map { ByteString($0).shown }
     }
@@ -29,7 +31,7 @@ struct APIKeyRow: TableRow {
 struct APIKeyCommands: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "api-key",
-        abstract: "Manage the API keys of namespaces and organizations.",
+        abstract: "Manage the API keys of namespaces, organizations and the cluster.",
         subcommands: [Create.self, List.self, Revoke.self]
     )
 
@@ -51,11 +53,13 @@ struct APIKeyCommands: AsyncParsableCommand {
             abstract: "Create an API key and print its secret, which is shown only once.",
             discussion: """
                 A namespace's scopes are read and write. An organization's are gifts:read, tickets:read, gifts:record \
-                and tickets:check-in. Pass the secret to galactl in GALA_TOKEN or with --token-file.
+                and tickets:check-in. A key with neither is the cluster's: its scopes are metrics, backup and cluster. \
+                Pass the secret to galactl in GALA_TOKEN or with --token-file.
 
                 EXAMPLES
                   (umask 077; galactl api-key create checkout --namespace shop > checkout.key)
                   galactl api-key create crm --organization 7043512345 --scopes gifts:read
+                  galactl api-key create prometheus --scopes metrics
                 """
         )
 
@@ -71,8 +75,8 @@ struct APIKeyCommands: AsyncParsableCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func validate() throws {
-            if owner.namespace == nil, owner.organization == nil || scopes == nil {
-                throw ValidationError("give --namespace, or --organization and --scopes")
+            if owner.namespace == nil, scopes == nil {
+                throw ValidationError("give --scopes, unless the key is for a --namespace")
             }
         }
 

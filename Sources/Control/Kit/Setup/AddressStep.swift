@@ -150,11 +150,10 @@ struct AddressStep: ParsableArguments {
         authority: String? = nil,
         addresses: [String: String] = [:]
     ) async -> String? {
-        let roots = authority.flatMap { try? NIOSSLCertificate.fromPEMFile($0) }
         let client = ClusterConnection(
             endpoints: [url],
             token: nil,
-            authorities: roots,
+            authorities: authority,
             addresses: addresses,
             timeoutSeconds: 10
         )

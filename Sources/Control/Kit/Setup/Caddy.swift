@@ -60,6 +60,17 @@ struct Caddy {
         try serve(site)
     }
 
+    /// Updates Caddy's copy of the nodes' authorities, if it has one.
+    func trust(_ authorityFile: String) throws {
+        guard let copy = try installation.text(Self.nodeAuthority), let text = try installation.text(authorityFile),
+            text != copy
+        else { return }
+        try installation.write(text, to: Self.nodeAuthority, mode: 0o644)
+        // Unlike a restart, a reload keeps the ports open. It needs Caddy's admin endpoint, which may be off.
+        guard isRunning, !installation.execute(["systemctl", "reload", "caddy"]).succeeded else { return }
+        try installation.restart("caddy")
+    }
+
     /// Serves a site, or ends the one that was served, and records this for the next run.
     func publish(_ site: Site?) throws {
         if try (site ?? installation.state().published) != nil, isInstalled { try serve(site) }
@@ -121,8 +132,9 @@ struct Caddy {
     private func block(_ site: Site, _ directives: [String], _ machines: Machines) -> [String] {
         // A challenge by TLS cannot be passed on to the machine that waits for it.
         let issuer = machines.others.isEmpty ? [] : Self.block("issuer acme", ["disable_tlsalpn_challenge"])
-        let tls = site.hasLocalCertificate ? ["tls internal"] : issuer.isEmpty ? [] : Self.block("tls", issuer)
-        return Self.block(site.url, tls + directives)
+        let limit = protocolLimit(hasPeers: !machines.others.isEmpty)
+        let tls = (site.hasLocalCertificate ? ["issuer internal"] : issuer) + limit.tls
+        return Self.block(site.url, (tls.isEmpty ? [] : Self.block("tls", tls)) + limit.directives + directives)
     }
 
     private func proxy(_ machines: Machines) throws -> [String] {
@@ -133,10 +145,11 @@ struct Caddy {
         let settings = machines.settings
         if settings["http", "certificate"] != nil {
             guard let name = machines.ownHost,
-                let authority = try settings["node", "authority"]?.argument.flatMap(installation.text)
+                let file = settings["node", "authority"]?.argument, let authority = try installation.text(file)
             else {
                 throw Failure.failed("The node has its own certificate. Remove http.certificate, or use --https own.")
             }
+            try trust(file)
             try installation.write(authority, to: Self.nodeAuthority, mode: 0o644)
             transport.append("tls_trusted_ca_certs \(Self.nodeAuthority)")
             // Without a name, each node's certificate must be for the host that Caddy connects to.

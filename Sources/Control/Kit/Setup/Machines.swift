@@ -1,7 +1,6 @@
 import FoundationEssentials
 import Glibc
 import NIOHTTP1
-import NIOSSL
 
 /// The machines of the cluster as the set-up has last seen them. Each one's Caddy forwards to all their nodes.
 struct Machines {
@@ -76,7 +75,7 @@ struct Machines {
             ]
         }
         let file = settings["node", "authority"]?.argument
-        let roots = file.flatMap { try? NIOSSLCertificate.fromPEMFile(installation.root + $0) }
+        let roots = file.map { installation.root + $0 }
         let client = ClusterConnection(endpoints: [], token: nil, authorities: roots, timeoutSeconds: 10)
         let (path, headers) = ("/livez?client=\(Caddy.checkedClient)", [("X-Forwarded-For", Caddy.checkedClient)])
         var lines: [String] = []

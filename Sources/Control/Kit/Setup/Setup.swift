@@ -85,6 +85,7 @@ struct Setup: AsyncParsableCommand {
         let hosts = Machines.hosts(in: view, from: response.endpoint, try installation.settings())
         try installation.changeState { $0.hosts = hosts }
         let hasSite = try await purpose.run(dialogue, installation)
+        try NewSiteSettings.apply(to: installation)
 
         let site = try await dialogue.step("1. Address") { try await address.run(dialogue, installation) }
         guard hasSite else { return try await finishWithoutSite(at: site, hasPeers: hasPeers, dialogue, installation) }

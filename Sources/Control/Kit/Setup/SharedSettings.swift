@@ -2,11 +2,11 @@
 struct SharedSettings: Codable {
     static let file = Installation.folder + "/other-nodes.json"
 
-    private static let names = [
+    private static let names: [String: [String]] = [
         "site": ["url", "enabled"], "http": ["trustedProxies", "metrics"],
         "mail": ["url", "from", "tls", "authority", "connections"],
         "notifications": ["secrets"], "gateway": ["url", "secrets", "currencies"], "payments": ["feesBorneBy"],
-        "security": ["secondFactor"],
+        "security": ["secondFactor"] + Array(NewSiteSettings.values.keys),
     ]
     private static let paths = [StripeAccess.secretsFile, MailStep.secretsFile, MailStep.authorityFile]
 

@@ -31,6 +31,24 @@ import Testing
         ],
     ]
 
+    private static let routesOfClusterScopes: [APIKeyScope: [String]] = [
+        .metrics: ["GET /metrics"],
+        .backup: [
+            "GET /v1/cluster", "GET /v1/backup", "GET /v1/backup/rows", "GET /v1/backup/changes",
+            "PUT /v1/backup/latest", "PUT /v1/backup/follower", "DELETE /v1/backup/follower",
+            "POST /v1/backup/full-requests", "POST /v1/backup/drills",
+        ],
+        .cluster: clusterReads + clusterChanges + ["POST /v1/verify"],
+    ]
+    private static let clusterReads = ["", "/diagnostics", "/checks", "/backfills", "/comparison"].map {
+        "GET /v1/cluster" + $0
+    }
+    private static let clusterChanges = [
+        "comparison", "upgrade/finalize", "nodes", "nodes/:id/drain", "nodes/:id/undrain", "nodes/:id/replace",
+        "nodes/:id/decommission", "nodes/:id/recommission", "partitions/:id/transfer-leadership",
+        "partitions/:id/move", "partitions/:id/split", "partitions/:id/merge", "partitions/:id/abandon",
+    ].map { "POST /v1/cluster/" + $0 }
+
     /// An owner with one resource of each kind, and a namespace.
     private struct Scene {
         let server: TestServer
@@ -41,7 +59,9 @@ import Testing
         static func run(isEventPersonal: Bool = false, _ script: @Sendable (Scene) async throws -> Void) async throws {
             var options = HTTPOptions(host: "127.0.0.1", port: 0)
             options.userRequestsPerSecond = 1_000_000
-            let server = try await TestServer(options, sandbox: SandboxWorld())
+            var policy = SecurityPolicy()
+            policy.metricsRequireToken = true
+            let server = try await TestServer(options, sandbox: SandboxWorld(), policy: policy)
             try await server.test { client async throws in
                 let owner = try await client.user("amelie")
                 var resources = try await RouteAccessTests.resources(
@@ -115,6 +135,21 @@ import Testing
             let refused = try await client.send(.post, "/v1/check-ins", key.headers, body: scan)
             #expect(refused.json["result"].string == "wrong-event")
             #expect(scene.server.backend.contents == before)
+        }
+    }
+
+    @Test func aClustersKeyReachesOnlyTheRoutesOfItsScope() async throws {
+        try await Scene.run { scene in
+            for scope in APIKeyScope.ofCluster {
+                let key = try await scene.client.clusterKey(scope)
+                let allowed = try #require(Self.routesOfClusterScopes[scope])
+                try await scene.expectRefused(key) { route, _ in allowed.contains(route.description) }
+                let routes = scene.routes.map(\.0).filter { allowed.contains($0.description) }
+                #expect(routes.map(\.description).sorted() == allowed.sorted())
+                for route in routes {
+                    expect(try await ![401, 403, 500].contains(scene.send(route, key).status), "\(route)")
+                }
+            }
         }
     }
 

@@ -24,6 +24,10 @@ extension TestServer.Client {
         try await apiKey(#""organizationId": "\#(organization)""#, scopes, [.authorization: user.authorization])
     }
 
+    func clusterKey(_ scopes: APIKeyScope...) async throws -> TestAPIKey {
+        try await apiKey(#""prefix": """#, scopes, [:])
+    }
+
     private func apiKey(_ owner: String, _ scopes: [APIKeyScope], _ headers: HTTPFields) async throws -> TestAPIKey {
         let body = #"{"name": "Sync", \#(owner), "scopes": \#(scopes.map(\.rawValue))}"#
         let answer = try await send(.post, "/v1/api-keys", headers, body: body)

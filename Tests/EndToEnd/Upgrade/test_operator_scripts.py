@@ -1,0 +1,55 @@
+"""The previous release's galactl, credentials, API key and running follower outlast an upgrade, all unchanged."""
+
+from harness import Client, Cluster, eventually
+from Namespaces.application import Application
+from Upgrade.test_rolling_upgrade import feature_level
+
+SCRIPT = """
+    set -e
+    galactl status
+    galactl verify
+    galactl api-key list
+    galactl api-key create script --namespace shop
+    galactl backup create "$BACKUP"
+    galactl backup verify "$BACKUP"
+    galactl cert create-node 1 --directory security
+    galactl cert list --directory security
+"""
+
+
+def test_scripts_tokens_and_the_follower_outlast_an_upgrade(own_host, options):
+    old, new = [options.old, *options.via][-1], options.programs
+    settings = {"store": {"partitions": 2}, "http": {"metrics": "token", "trustedProxies": ["127.0.0.1"]}}
+    cluster = Cluster(own_host, programs=old).configure(settings, certificates=True).bootstrap()
+    app = Application.create(cluster, "shop")
+    cluster.run("mkdir continuous")
+    command = [old / "galactl", "backup", "follow", "continuous", "--interval", "1"]
+    follower = own_host.spawn(command, cluster.directory, log=own_host.directory / "follower.log")
+    certificate = (cluster.security / "node-1.pem").read_bytes()
+
+    def await_checkpoint():
+        now = int(cluster.operator.must("GET", "/v1/backup")["timestamp"])
+        app.must("PUT", "/kv/mark", b"1")
+
+        def is_restorable():
+            assert follower.poll() is None
+            destinations = cluster.operator.must("GET", "/v1/backup")["destinations"]
+            return any(int(each.get("restorable", 0)) > now for each in destinations)
+
+        eventually(is_restorable, "the old follower stores a checkpoint")
+
+    await_checkpoint()
+    for node in cluster:
+        node.restart(new)
+    level = feature_level(own_host, new)
+    eventually(lambda: cluster.run("galactl upgrade finalize", code=None).code == 0, f"level {level} is reached")
+    await_checkpoint()
+
+    for name, programs in {"old": old, "new": new}.items():
+        cluster.run(SCRIPT, environment={"PATH": f"{programs}:{own_host.environment['PATH']}", "BACKUP": name})
+    assert (cluster.security / "node-1.pem").read_bytes() == certificate
+    proxied = {"X-Forwarded-For": "192.0.2.1"}
+    login = {name: cluster.credentials[name] for name in ("username", "password")}
+    Client(cluster).must("POST", "/v1/sessions", login, headers=proxied)
+    cluster.operator.ask("GET", "/metrics", headers=proxied).expect()
+    cluster.run("galactl doctor", words="set security.operatorLogin to direct")
