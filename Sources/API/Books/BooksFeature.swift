@@ -8,6 +8,7 @@ package enum BooksFeature: PageFeature {
         GiftImportPages.self, OfflineGiftPages.self, OfflinePaymentPages.self, OrganizerMessagePages.self,
         DeclarationPages.self,
         GiftAidClaimPages.self, GiftAidExclusionPages.self, OwnDeclarationPages.self, ReceiptPages.self,
+        DocumentCorrectionPages.self,
         ReceiptSettingsPages.self, StatementPages.self,
     ]
 }

@@ -33,6 +33,12 @@ extension CharitiesCapability {
             content.documents = try await mail.registeredDocuments().indices.map {
                 MailDocument(kind: MailDocument.registered, id: UInt64($0))
             }
+        case Notices.invoiceCancelled.rawValue:
+            guard let sender = mail.organization, try await !mail.snapshot.isSuspended(sender) else { return nil }
+            content.organization = sender
+            content.documents = try await mail.invoices().map {
+                MailDocument(kind: MailDocument.numberedInvoice, id: $0.number)
+            }
         case Notices.newGifts.rawValue, Notices.newSales.rawValue:
             let home = "\(site)/organizations/\(mail.subject.id)"
             content.paragraphs = [home, frequencyLine(in: mail.language) + "\n\(home)/notifications"]
@@ -127,6 +133,8 @@ extension MailDocument {
     package static let ticketReceipt = "ticket-receipt"
     /// The id is the reservation's.
     package static let ticketInvoice = "ticket-invoice"
+    /// The id is the number of one of ``MailContext/invoices()``.
+    package static let numberedInvoice = "numbered-invoice"
     /// The id is an index into ``MailContext/registeredDocuments()``.
     package static let registered = "registered-receipt"
     /// See ``Receipts/statements(in:)``.

@@ -36,8 +36,10 @@ extension CharitiesCapability: SaleObserver {
         for sale in sales where sale.billing != nil || !sale.refunds.isEmpty {
             writers.append(try await InvoiceWriter(for: sale, snapshot))
         }
+        let book = try await LateCredit.book(LateCredit.candidates(among: sales), group)
         let invoices = writers
         return { txn in
+            try await book(txn)
             for update in updates { try await update.apply(in: txn) }
             for writer in invoices { _ = try await writer.update(.amounts, in: txn) }
         }
@@ -52,5 +54,6 @@ extension CharitiesCapability: DonorBookObserver {
     ) async throws {
         try await Bookkeeper.book(change, in: txn)
         try await DonorBookChanged.schedule(change, services, in: txn)
+        try await DonorSeparated.schedule(change, services, in: txn)
     }
 }

@@ -26,7 +26,8 @@ package enum CharitiesCapability: NotificationProvider {
         registry.add(
             receipts,
             jobHandlers: [
-                DonorBookChanged.handler, ReceiptMail.handler(notifier),
+                DonorBookChanged.handler, DonorSeparated.handler, InvoiceMail.handler(notifier),
+                ReceiptMail.handler(notifier, receipts, registry[DonorDirectory.self]),
                 Rebooking.handler(registry[OfflineGifts.self], services),
             ]
         )
@@ -39,7 +40,9 @@ package enum CharitiesCapability: NotificationProvider {
         )
     }
 
-    package static var backfillScans: [BackfillScan] { [Booking.sumScan, LedgerHistory.scan] }
+    package static var backfillScans: [BackfillScan] {
+        [Booking.sumScan, LedgerHistory.scan, OutdatedDocuments.receiptScan, OutdatedDocuments.invoiceScan]
+    }
 
     package static func verificationRules() -> [any VerificationRule] {
         [
@@ -54,7 +57,7 @@ package enum CharitiesCapability: NotificationProvider {
 
     package static let templates = [
         Notices.teamInvitation, Notices.newGifts, Notices.newSales, Notices.yearlyStatement,
-        Notices.bankAccountChanged, Notices.receiptCopy, Notices.receiptCancelled,
+        Notices.bankAccountChanged, Notices.receiptCopy, Notices.receiptCancelled, Notices.invoiceCancelled,
     ]
 }
 
@@ -72,6 +75,12 @@ extension CharitiesCapability: DonationListener {
                 items.append((part.event.organizationID, OrganizerNews.Sum(gift: money, to: part.event.id)))
             }
         }
-        return try await OrganizerNews.report(items, group)
+        let report = try await OrganizerNews.report(items, group)
+        let late = LateCredit.candidates(among: changes, at: group.snapshot.timestamp.instant)
+        let book = try await LateCredit.book(late, group)
+        return { txn in
+            try await report(txn)
+            try await book(txn)
+        }
     }
 }

@@ -13,7 +13,7 @@ extension CharitiesCapability {
     package static let tables: [any DeclaredTables] = [
         TeamInvitation.table, Receipt.table, ReceiptSeries.table, ReceiptSettings.table, PrivateReceipt.table,
         BookTables(), GiftAidDeclaration.table, GiftAidSchedule.table, GiftAidExclusion.table,
-        SetupLink.table, ReceiptSignature.table, SaleInvoice.table,
+        SetupLink.table, ReceiptSignature.table, SaleInvoice.table, PendingCorrection.table,
         profilePart(1, "organization-profiles", OrganizationProfile.self),
         profilePart(2, "organization-texts", OrganizationTexts.self),
         profilePart(3, "organization-bank-accounts", SavedBankAccount.self),

@@ -7,6 +7,12 @@ extension RecordView {
         try await record(at: TicketKeys.reservation(id, of: user))?.record
     }
 
+    /// Looks up the reservation's holder first.
+    package func findReservation(_ id: ReservationID) async throws(TransactionError) -> Reservation? {
+        guard let holder = try await record(ReservationHolder.self, at: TicketKeys.holder(of: id)) else { return nil }
+        return try await reservation(id, of: holder.record.user)
+    }
+
     package func storedTicket(_ id: TicketID, of event: EventID) async throws(TransactionError) -> Stored<Ticket>? {
         try await record(at: TicketKeys.ticket(id, of: event))
     }

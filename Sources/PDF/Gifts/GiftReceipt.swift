@@ -50,6 +50,8 @@ public struct GiftReceipt: Sendable {
     package var isGiftAided = false
     /// The payment that ``total`` is a part of.
     package var charge: Amount?
+    /// The parts in which ``total`` was paid. The days are milliseconds in UTC.
+    package var installments: [(day: Int64, amount: Amount, method: OfflinePaymentMethod)] = []
     /// The person that the gift honours.
     package var dedication: String?
     package var marks = RegisterMarks()
@@ -131,7 +133,12 @@ public struct GiftReceipt: Sendable {
         }
         if let dedication { facts.append((RegisterStrings(language).dedication, dedication)) }
         let online = source == .wallet ? strings.wallet : methodTitle ?? strings.card
-        if let method = offlineMethod == nil ? online : offlineMethod?.name(in: language) {
+        for part in installments {
+            let day = LocalTime(milliseconds: part.day, zone: nil).date(in: language)
+            let words = [day, part.amount.text(in: language), part.method.name(in: language)].compactMap(\.self)
+            facts.append((RegisterStrings(language).installment, words.joined(separator: ", ")))
+        }
+        if installments.isEmpty, let method = offlineMethod == nil ? online : offlineMethod?.name(in: language) {
             facts.append((strings.paidWith, method))
         }
         var more = terms.facts + (isGiftAided ? [("Gift Aid", RegisterStrings(language).giftAid)] : [])

@@ -44,6 +44,10 @@ public struct GiftStatement: Sendable {
     package var period: Period?
     package var number: String?
     package var marks = RegisterMarks()
+    /// Whether it greets and thanks the donor.
+    package var isLetter = false
+    /// The closing of the tax receipts that are printed as its rows, with their numbers in place of the transactions.
+    package var receiptTerms: ReceiptTerms?
 
     /// A tax year.
     package struct Period: Hashable, Sendable {
@@ -77,17 +81,7 @@ public struct GiftStatement: Sendable {
     /// Lays out the statement.
     public func document(in language: DocumentLanguage, _ size: PaperSize = .a4) -> Document {
         let (strings, ofYear) = (ReceiptStrings.in(language), StatementStrings(language, period?.label ?? "\(year)"))
-        var blocks = marks.banner(in: language) + letterhead.blocks
-        blocks.append(.title(DocumentText(own: ofYear.title)))
-        if let donor { blocks += [.space(4), .paragraph(DocumentText(written: donor), .lead, .left)] }
-        if let donorAddress {
-            blocks.append(.paragraph(DocumentText(written: donorAddress, lines: true), .body, .left))
-        }
-        if let number {
-            let facts = [(strings.number, number)] + marks.facts(in: language)
-            blocks += [.space(16), .facts(facts.map { LabeledValue(DocumentText(own: $0), DocumentText(own: $1)) })]
-        }
-        blocks.append(.space(30))
+        var blocks = marks.banner(in: language) + letterhead.blocks + opening(strings, ofYear, language)
         if entries.isEmpty {
             blocks.append(.paragraph(DocumentText(own: ofYear.nothing)))
         } else {
@@ -96,9 +90,11 @@ public struct GiftStatement: Sendable {
                 own: "\(period.map { $0.text(in: language) + "." } ?? ofYear.dates) \(inReturn) "
                     + RegisterStrings(language).summary
             )
-            blocks += [
-                .table(table(strings, ofYear, language)), .space(24), .paragraph(note, TextStyle(9.5, colour: .soft)),
-            ]
+            blocks.append(.table(table(strings, ofYear, language)))
+            // The closing of the receipts says the same about their rows.
+            if receiptTerms == nil || entries.contains(where: \.share.transaction.isEmpty) {
+                blocks += [.space(isLetter ? 8 : 24), .paragraph(note, TextStyle(9.5, colour: .soft))]
+            }
         }
         return Document(
             title: ofYear.title,
@@ -107,8 +103,29 @@ public struct GiftStatement: Sendable {
             madeAt: entries.last?.givenAt ?? 0,
             size: size,
             foot: letterhead.foot,
-            parts: [blocks]
+            parts: [blocks + (receiptTerms?.closing(in: language) ?? [])]
         )
+    }
+
+    private func opening(_ strings: ReceiptStrings, _ ofYear: StatementStrings, _ language: DocumentLanguage) -> [Block]
+    {
+        let title = DocumentText(own: ofYear.title)
+        var blocks: [Block] = [isLetter ? .paragraph(title, .heading) : .title(title)]
+        if let donor { blocks += [.space(4), .paragraph(DocumentText(written: donor), .lead, .left)] }
+        if let donorAddress {
+            blocks.append(.paragraph(DocumentText(written: donorAddress, lines: true), .body, .left))
+        }
+        let facts = number.map { [(strings.number, $0)] + marks.facts(in: language) } ?? []
+        guard isLetter, let donor else {
+            let values = facts.map { LabeledValue(DocumentText(own: $0), DocumentText(own: $1)) }
+            return blocks + (facts.isEmpty ? [] : [.space(16), .facts(values)]) + [.space(30)]
+        }
+        // A letter is set closer, so that twelve gifts fit on its page.
+        let line = DocumentText(own: facts.map { "\($0) \($1)" }.joined(separator: " · "))
+        let (word, mark) = (DocumentText(own: ofYear.greeting.opening), DocumentText(own: ofYear.greeting.mark))
+        blocks += [.space(6), .paragraph(line, TextStyle(9.5, colour: .soft)), .space(8)]
+        blocks.append(.paragraph("\(word) \(DocumentText(written: donor))\(mark)", .body, .left))
+        return blocks + [.paragraph(DocumentText(own: ofYear.thanks), .body, .left), .space(8)]
     }
 
     private func table(
@@ -159,7 +176,8 @@ public struct GiftStatement: Sendable {
         }
         let columns: [DocumentTable.Column] = [
             .init(DocumentText(own: strings.date)), .init(DocumentText(own: strings.cause)),
-            .init(DocumentText(own: strings.transaction), .figure), .init(DocumentText(own: strings.amount), .amount),
+            .init(DocumentText(own: receiptTerms == nil ? strings.transaction : strings.number), .figure),
+            .init(DocumentText(own: strings.amount), .amount),
         ]
         return DocumentTable(columns, rows, language: language, isDense: true)
     }
@@ -188,6 +206,8 @@ private struct StatementStrings {
     let ruledOut: String
     let eligible: String
     let giftAid: String
+    let greeting: (opening: String, mark: String)
+    let thanks: String
 
     init(_ language: DocumentLanguage, _ year: String) {
         switch language {
@@ -201,6 +221,8 @@ private struct StatementStrings {
             ruledOut = "Not eligible for a tax receipt"
             eligible = "Of which eligible as a gift"
             giftAid = "With a Gift Aid declaration"
+            greeting = ("Dear", ",")
+            thanks = "Thank you for your support. We have received these gifts from you."
         case .german:
             title = "Ihre Spenden \(year)"
             nothing = "Im Jahr \(year) gibt es keine Spenden."
@@ -211,6 +233,8 @@ private struct StatementStrings {
             ruledOut = "Ohne Zuwendungsbestätigung"
             eligible = "Davon als Spende anrechenbar"
             giftAid = "Mit Gift-Aid-Erklärung"
+            greeting = ("Guten Tag", ",")
+            thanks = "vielen Dank für Ihre Unterstützung. Diese Spenden haben wir von Ihnen erhalten."
         case .spanish:
             title = "Sus donaciones de \(year)"
             nothing = "No hay donaciones en \(year)."
@@ -222,6 +246,8 @@ private struct StatementStrings {
             ruledOut = "Sin derecho a certificado fiscal"
             eligible = "Parte computable como donación"
             giftAid = "Con declaración de Gift Aid"
+            greeting = ("Hola,", ":")
+            thanks = "Gracias por su apoyo. Estas son las donaciones que hemos recibido de usted."
         case .french:
             title = "Vos dons en \(year)"
             nothing = "Il n'y a pas de don en \(year)."
@@ -232,6 +258,8 @@ private struct StatementStrings {
             ruledOut = "Sans reçu fiscal"
             eligible = "Dont montant admissible comme don"
             giftAid = "Avec déclaration Gift Aid"
+            greeting = ("Bonjour", ",")
+            thanks = "Merci pour votre soutien. Voici les dons que nous avons reçus de votre part."
         }
     }
 }

@@ -12,6 +12,7 @@ struct RegisterStrings {
     let charge: String
     let dedication: String
     let giftAid: String
+    let installment: String
 
     init(_ language: DocumentLanguage) {
         switch language {
@@ -27,6 +28,7 @@ struct RegisterStrings {
             summary = "This summary does not certify any gift a second time."
             charge = "Part of a payment of"
             dedication = "In honour of"
+            installment = "Payment"
             giftAid = "You have made a declaration for this gift"
         case .german:
             issued = "Ausgestellt am"
@@ -40,6 +42,7 @@ struct RegisterStrings {
             summary = "Diese Übersicht bescheinigt keine Spende ein zweites Mal."
             charge = "Teil einer Zahlung von"
             dedication = "Zu Ehren von"
+            installment = "Zahlung"
             giftAid = "Sie haben für diese Spende eine Erklärung abgegeben"
         case .spanish:
             issued = "Emitido el"
@@ -53,6 +56,7 @@ struct RegisterStrings {
             summary = "Este resumen no certifica ninguna donación por segunda vez."
             charge = "Parte de un pago de"
             dedication = "En honor de"
+            installment = "Pago"
             giftAid = "Ha hecho una declaración para esta donación"
         case .french:
             issued = "Délivré le"
@@ -66,6 +70,7 @@ struct RegisterStrings {
             summary = "Ce relevé ne certifie aucun don une seconde fois."
             charge = "Partie d’un paiement de"
             dedication = "En l’honneur de"
+            installment = "Versement"
             giftAid = "Vous avez fait une déclaration pour ce don"
         }
     }

@@ -10,11 +10,14 @@ package struct TicketInvoice: Sendable {
     package var reference: String?
     package var event = ""
     /// In minor units.
-    package var lines: [(text: String, amount: Int64)] = []
+    package var lines: [(text: String, unitPrice: Int64?, amount: Int64)] = []
     package var due: Int64 = 0
     /// In milliseconds since 1970.
     package var payBy: Int64?
     package var bankDetails: String?
+    /// The day of the event, as milliseconds in UTC.
+    package var suppliedOn: Int64?
+    package var note: String?
 
     package init(letterhead: DocumentLetterhead, number: String, total: Amount) {
         self.letterhead = letterhead
@@ -27,7 +30,11 @@ package struct TicketInvoice: Sendable {
         let (common, strings) = (InvoiceStrings.in(language), TicketInvoiceStrings(language))
         let title = "\(common.invoice) \(number)"
         let dueDate = payBy.map { LocalTime(milliseconds: $0, zone: marks.timeZone).date(in: language) }
-        let optional = [(strings.dueDate, dueDate), (strings.reference, reference), (strings.event, event)]
+        let supplyDate = suppliedOn.map { LocalTime(milliseconds: $0, zone: nil).date(in: language) }
+        let optional = [
+            (strings.dueDate, dueDate), (strings.reference, reference), (strings.event, event),
+            (common.servedAt, supplyDate),
+        ]
         let facts = (marks.facts(in: language) + optional.compactMap { name, value in value.map { (name, $0) } })
             .map { LabeledValue(DocumentText(own: $0), DocumentText(written: $1)) }
         var blocks = marks.banner(in: language) + letterhead.blocks
@@ -36,6 +43,7 @@ package struct TicketInvoice: Sendable {
         blocks += [.table(table(common, strings, language)), .space(24)]
         var notes = [due > 0 ? "\(strings.quote) \(number)." : strings.paid]
         if let bankDetails { notes.append(bankDetails) }
+        if let note { notes.append(note) }
         blocks += notes.flatMap { [Block.paragraph(DocumentText(written: $0, lines: true), .body, .left), .space(8)] }
         return Document(
             title: title,
@@ -53,19 +61,25 @@ package struct TicketInvoice: Sendable {
         _ strings: TicketInvoiceStrings,
         _ language: DocumentLanguage
     ) -> DocumentTable {
-        func cells(_ text: DocumentText, _ minorUnits: Int64) -> [DocumentTable.Cell] {
-            [.text(text), .amount(Amount(minorUnits, decimals: total.decimals, currency: total.currency))]
+        let hasUnitPrices = lines.contains { $0.unitPrice != nil }
+        func cell(_ minorUnits: Int64) -> DocumentTable.Cell {
+            .amount(Amount(minorUnits, decimals: total.decimals, currency: total.currency))
         }
-        var rows = lines.map { DocumentTable.Row(cells(DocumentText(written: $0.text), $0.amount)) }
+        func cells(_ text: DocumentText, _ minorUnits: Int64, each unitPrice: Int64? = nil) -> [DocumentTable.Cell] {
+            guard hasUnitPrices else { return [.text(text), cell(minorUnits)] }
+            return [.text(text), unitPrice.map(cell) ?? .empty, cell(minorUnits)]
+        }
+        var rows = lines.map { DocumentTable.Row(cells(DocumentText(written: $0.text), $0.amount, each: $0.unitPrice)) }
         let difference = total.minorUnits - lines.reduce(0) { $0 + $1.amount }
         if difference != 0 {
             rows.append(.init(cells(DocumentText(own: difference < 0 ? strings.less : strings.more), difference)))
         }
         rows.append(.init(cells(DocumentText(own: common.total), total.minorUnits), .sum))
         if due > 0, due < total.minorUnits { rows.append(.init(cells(DocumentText(own: strings.due), due), .sum)) }
-        let columns: [DocumentTable.Column] = [
+        var columns: [DocumentTable.Column] = [
             .init(DocumentText(own: common.item)), .init(DocumentText(own: common.amount), .amount),
         ]
+        if hasUnitPrices { columns.insert(.init(DocumentText(own: strings.unitPrice), .amount), at: 1) }
         return DocumentTable(columns, rows, language: language)
     }
 }
@@ -80,22 +94,27 @@ struct TicketInvoiceStrings {
     let due: String
     let quote: String
     let paid: String
+    let unitPrice: String
 
     init(_ language: DocumentLanguage) {
         switch language {
         case .english:
+            unitPrice = "Unit price"
             (event, dueDate, reference) = ("Event", "Due on", "Your reference")
             (less, more, due) = ("Discounts and refunds", "Agreed addition", "Still to pay")
             (quote, paid) = ("When you pay, please quote", "This invoice has been paid.")
         case .german:
+            unitPrice = "Einzelpreis"
             (event, dueDate, reference) = ("Veranstaltung", "Fällig am", "Ihr Zeichen")
             (less, more, due) = ("Nachlässe und Erstattungen", "Vereinbarter Aufschlag", "Noch zu zahlen")
             (quote, paid) = ("Bitte nennen Sie bei der Zahlung", "Diese Rechnung ist bezahlt.")
         case .spanish:
+            unitPrice = "Precio unitario"
             (event, dueDate, reference) = ("Evento", "Vencimiento", "Su referencia")
             (less, more, due) = ("Descuentos y reembolsos", "Suplemento acordado", "Pendiente de pago")
             (quote, paid) = ("Al pagar, indique la referencia", "Esta factura está pagada.")
         case .french:
+            unitPrice = "Prix unitaire"
             (event, dueDate, reference) = ("Événement", "Échéance", "Votre référence")
             (less, more, due) = ("Remises et remboursements", "Supplément convenu", "Reste à payer")
             (quote, paid) = ("Lors du paiement, merci d’indiquer", "Cette facture est acquittée.")

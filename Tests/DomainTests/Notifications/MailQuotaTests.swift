@@ -23,7 +23,7 @@ import Testing
                 "meeting-cancelled", "meeting-changed", "meeting-feedback", "meeting-invited", "meeting-reminder",
                 "message-to-donors", "message-to-ticket-holders", "order-payment-requested", "receipt-cancelled",
                 "report-failed", "report-ready", "team-invitation", "ticket-cancelled", "ticket-ended",
-                "ticket-received", "ticket-transferred", "ticket-sent", "guest-replaced",
+                "ticket-received", "ticket-transferred", "ticket-sent", "guest-replaced", "invoice-cancelled",
             ]
         ),
         // The recipient has created or changed their own account.

@@ -214,6 +214,7 @@ def add_guests(scene, dinner, olga):
             olga.fill("Email", address(name))
             olga.activate(olga.page.get_by_text("Company and invoice"))
             olga.fill("Company", "Acme Ltd")
+            olga.fill("Billing address", "1 Mill Lane\nExeter EX1 1AA")
             scene.inspect(olga, "dinner-add-guest")
         olga.press("Add the guest")
         olga.sees("The guest is added.")

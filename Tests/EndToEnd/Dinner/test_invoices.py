@@ -78,6 +78,7 @@ def test_invoices_and_receipts_reach_sponsor_and_buyer(scene, cluster, options):
             colin.press("Hold these tickets")
             colin.activate(colin.page.get_by_text("Company and invoice"))
             colin.fill("Company", "Cox and Sons")
+            colin.fill("Billing address", "2 Quay\nExeter EX2 4AN")
             scene.inspect(colin, "invoice-checkout")
             reach_card_page(colin, "^Pay £80")
             enter_card(colin, GOOD)

@@ -150,6 +150,7 @@ struct CommitmentPages: PageGroup {
         let takesPayment: Bool
         let offersReceipt: Bool
         let takesAddress: Bool
+        let asksPostmark: Bool
         let opensTerms: Bool
         let gifts: [GiftRow]
         let likely: [GiftRow]
@@ -177,6 +178,7 @@ struct CommitmentPages: PageGroup {
             takesPayment: row.lines.contains(where: \.takesPayment),
             offersReceipt: found.person.email != nil && platform.guests.hasMail,
             takesAddress: found.person.promiser.isAddressChangeable,
+            asksPostmark: try await TaxTerms.asksPostmark(of: event.organizationID, platform),
             opensTerms: TaxTerms.areStated(in: form),
             gifts: found.gifts.map { gift in
                 let kind = gift.reference.isOffline ? "Offline" : "Online"

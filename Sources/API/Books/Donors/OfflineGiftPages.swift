@@ -43,6 +43,7 @@ struct OfflineGiftPages: PageGroup {
         let causes: [DonorsOption]
         let chosen: DonorCard?
         let hasMail: Bool
+        let asksPostmark: Bool
         let opensTerms: Bool
     }
 
@@ -58,6 +59,7 @@ struct OfflineGiftPages: PageGroup {
             causes: visit.causeOptions(chosen: form.text("event")) + visit.cancelledOptions(chosen: form.text("event")),
             chosen: chosen.map { DonorCard($0.id, $0.details, visit) },
             hasMail: try await platform.organizerMessages.quota(of: visit.organization, for: visit.user).hasMail,
+            asksPostmark: try await TaxTerms.asksPostmark(of: visit.organization, platform),
             opensTerms: TaxTerms.areStated(in: form)
         )
         return .page("offline-gift-form", view, title: "Record a gift", form: form)
@@ -125,6 +127,7 @@ struct OfflineGiftPages: PageGroup {
         let valueReceived: String
         let isDeductible: Bool
         let opensTerms = true
+        let asksPostmark: Bool
         let importLink: String?
         let payment: PaymentView
         let isHistory: Bool
@@ -153,6 +156,7 @@ struct OfflineGiftPages: PageGroup {
             benefit: gift.terms.benefit,
             valueReceived: MoneyText.short(Money(gift.terms.valueReceived, gift.money.currency)),
             isDeductible: gift.terms.isDeductible,
+            asksPostmark: try await TaxTerms.asksPostmark(of: gift.organization, platform),
             importLink: gift.importID.map { "\(visit.root)/imports/\($0)" },
             payment: PaymentView(payment),
             isHistory: gift.isHistory,

@@ -302,6 +302,7 @@ package enum OfflineGiftSchemas {
     private static let giftTerms: [ResponseSchema<OfflineGift>.Member] = [
         .text("benefit", .orAbsent) { $0.terms.benefit }, .integer("valueReceived") { $0.terms.valueReceived },
         .flag("noTaxReceipt") { !$0.terms.isDeductible },
+        .member("postmarkedOn", .date, .orAbsent) { $0.terms.postmarkedOn },
     ]
 
     private static let giftBasics: [ResponseSchema<OfflineGift>.Member] = [

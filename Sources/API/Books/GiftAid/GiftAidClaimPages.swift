@@ -88,10 +88,10 @@ struct GiftAidClaimPages: OrganizerPageGroup {
         var form = call.form
         if call.request.isRead {
             form.suggest((claim.paidOn ?? visit.day(at: platform.services.now)).description, for: "date")
-            form.suggest(Money(max(0, claim.paid ?? claim.due), GiftAidChoice.currency).decimal, for: "amount")
+            form.suggest(Money(abs(claim.paid ?? claim.due), GiftAidChoice.currency).decimal, for: "amount")
         }
         let view = ClaimView(claim: GiftAidClaimView(claim, visit))
-        return .page("gift-aid-payment", view, title: "HMRC’s payment", form: form)
+        return .page("gift-aid-payment", view, title: claim.due < 0 ? "Your repayment" : "HMRC’s payment", form: form)
     }
 
     @Sendable private func setPaid(_ call: PageCall) async throws -> PageReply {
@@ -100,7 +100,9 @@ struct GiftAidClaimPages: OrganizerPageGroup {
             let day = form.optional("date", "Paid on", .date)
             return (day, form.amount("amount", "Amount", in: GiftAidChoice.currency, allowingZero: true))
         }
-        try await call.repeating { _ = try await visit.giftAid.setPaid(id, on: day, amount: amount) }
+        let isRepayment = try await visit.giftAid.schedule(id).claim.due < 0
+        let signed = amount.map { isRepayment ? -$0 : $0 }
+        try await call.repeating { _ = try await visit.giftAid.setPaid(id, on: day, amount: signed) }
         return .redirect("\(visit.root)/claims/\(id)")
     }
 

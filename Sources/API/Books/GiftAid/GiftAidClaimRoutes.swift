@@ -146,8 +146,12 @@ package struct GiftAidClaimRoutes: RouteGroup {
             .date,
             "The day on which it reached the bank. Without it, the claim is unpaid."
         )
-        let pence = IntegerRule(range: 0...OfflineGift.maxAmount, unit: "pence")
-        let amount = body.alternative("amount", pence, "`tax` less `overclaimedTax` by default.")
+        let pence = IntegerRule(range: -OfflineGift.maxAmount...OfflineGift.maxAmount, unit: "pence")
+        let amount = body.alternative(
+            "amount",
+            pence,
+            "`tax` less `overclaimedTax` by default. Negative for a repayment."
+        )
         body.check(amount == nil || day != nil, at: "date", code: "missing", "is required with `amount`")
         return (day, amount)
     }

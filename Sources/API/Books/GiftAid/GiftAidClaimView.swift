@@ -28,6 +28,8 @@ struct GiftAidClaimView: Sendable {
     let hasMore: Bool
     let isWithdrawn: Bool
     let payment: String?
+    /// What the charity owes HMRC, if more was over-claimed than is claimed.
+    let owed: String?
     private(set) var gifts: [Line] = []
     private(set) var adjustments: [Line] = []
     private(set) var held: [Line] = []
@@ -38,7 +40,11 @@ struct GiftAidClaimView: Sendable {
         earliest = claim.earliestDate.map { GiftAidSchedule.cell($0) }
         overclaimed = claim.adjusted == 0 ? nil : GiftAidSchedule.cell(pence: claim.overclaimedTax)
         (hasMore, isWithdrawn) = (claim.hasMore, claim.isWithdrawn)
-        payment = claim.paidOn.map { "\(Self.pounds(claim.paid ?? 0)) on \($0.bookDay)" }
+        let paid = claim.paid ?? 0
+        payment = claim.paidOn.map {
+            "\(paid < 0 ? "You repaid" : "HMRC paid") \(Self.pounds(abs(paid))) on \($0.bookDay)"
+        }
+        owed = claim.due < 0 ? Self.pounds(-claim.due) : nil
     }
 
     init(_ schedule: GiftAidSchedule, _ visit: GiftAidVisit) {
@@ -53,7 +59,7 @@ struct GiftAidClaimView: Sendable {
 extension TaxDetails.Doubt {
     fileprivate var words: String {
         switch self {
-        case .couple: "It names more than one person"
+        case .couple: "It names more than one person, or the gift is from a merged donor with another name"
         case .company: "It names a company"
         case .title: "It has a title instead of a first name"
         case .address: "It has neither a full UK postcode nor another country"

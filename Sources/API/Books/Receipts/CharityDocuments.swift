@@ -44,6 +44,13 @@ extension CharitiesCapability: MailDocumentProvider {
                 let printed = try await found.document(in: mail.language, size: nil, platform)
                 return try await MailAttachment(pdf: printed, named: found.fileName, platform)
             },
+            MailDocument.numberedInvoice: { document, mail in
+                guard let found = try await mail.invoices().first(where: { $0.number == document.id }) else {
+                    return nil
+                }
+                let printed = try await found.document(in: mail.language, size: nil, platform)
+                return try await MailAttachment(pdf: printed, named: found.fileName, platform)
+            },
             DonorsCapability.receiptDocument: { document, mail in
                 guard let organization = mail.text("organization").flatMap({ OrganizationID($0) }) else { return nil }
                 let found = try await receipts.receipt(ofOfflineGift: OfflineGiftID(document.id), of: organization)

@@ -3,7 +3,7 @@ internal import APIPlatform
 internal import APISpreadsheets
 
 extension DonorExport {
-    private static let receiptFields = ReceiptSettings.Field.allCases.filter { $0 != .bankDetails }
+    private static let receiptFields = ReceiptSettings.Field.allCases.filter { !$0.isForInvoices }
 
     /// One row for each receipt, with what a mail merge needs to fill in a prescribed form.
     init(receipts: @escaping @Sendable ([UInt8]?) async throws -> Page<Receipt>) {

@@ -2,6 +2,7 @@ internal import APIFrame
 internal import APIGiving
 internal import APIKit
 internal import APIPlatform
+internal import KVStore
 
 /// An organization's register, and the page of one document.
 struct ReceiptPages: OrganizerPageGroup {
@@ -49,6 +50,7 @@ struct ReceiptPages: OrganizerPageGroup {
         let rows: [Row]
         let more: String?
         let typed: String
+        let hasCorrections: Bool
         let warning: String?
         let hasSettings: Bool
     }
@@ -67,6 +69,7 @@ struct ReceiptPages: OrganizerPageGroup {
             rows: page.items.map(Row.init),
             more: call.next(page),
             typed: typed,
+            hasCorrections: try await platform.services.database.snapshot().hasPendingCorrections(visit.id),
             warning: visit.identity.flatMap { settings.warning(for: $0, at: platform.services.now) },
             hasSettings: visit.role == .owner && visit.identity != nil
         )
@@ -110,6 +113,8 @@ struct ReceiptPages: OrganizerPageGroup {
 
         let rows: [Row]
         let more: String?
+        let hasCorrections: Bool
+        let lacksNote: Bool
         let hasSettings: Bool
     }
 
@@ -131,6 +136,8 @@ struct ReceiptPages: OrganizerPageGroup {
         let view = InvoicesView(
             rows: rows,
             more: call.next(page),
+            hasCorrections: try await platform.services.database.snapshot().hasPendingCorrections(visit.id),
+            lacksNote: try await platform.receipts.settings(of: visit.id, for: call.user()).lacksInvoiceNote,
             hasSettings: visit.role == .owner && visit.identity != nil
         )
         return .page("ticket-invoices", view, title: "Ticket invoices: " + visit.name)

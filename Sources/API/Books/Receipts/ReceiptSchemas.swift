@@ -20,6 +20,7 @@ package enum ReceiptSchemas {
         .time("issuedAt", .orAbsent) { $0.issuedAt }, .time("cancelledAt", .orAbsent) { $0.cancelledAt },
         .member("replaces", .list(of: .text)) { $0.replaces.map(\.description) },
         .text("replacedBy", .orAbsent) { $0.replacedBy?.description },
+        .flag("delivered", "Whether the organization has mailed or posted it.") { $0.isDelivered },
     ]
 
     private static let content: [ResponseSchema<Receipt>.Member] = [
@@ -37,7 +38,13 @@ package enum ReceiptSchemas {
             .integer("returned", "Refunds and chargebacks.") { $0.returned },
             .integer("valueReceived", "The value of tickets, or of what a donor received.") { $0.valueReceived },
             .integer("eligible", "The part that is a gift.") { $0.eligible },
+            .member("payments", .list(of: installment), "Empty unless tickets were paid in parts.") { $0.installments },
         ]
+    )
+
+    private static let installment = ResponseSchema<ReceiptLine.Installment>(
+        "ReceiptPayment",
+        [.member("date", .date) { $0.date }, .integer("amount") { $0.amount }, .text("method") { $0.method }]
     )
 
     static let settings = ResponseSchema<ReceiptSettings>(

@@ -1,6 +1,7 @@
 internal import APIFrame
 internal import APIKit
 internal import APIPlatform
+internal import KVStore
 
 /// An organization's country profile, signatory, signature, legal text and bank details.
 struct ReceiptSettingsPages: OrganizerPageGroup {
@@ -15,7 +16,7 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
 
     private static let order: [ReceiptSettings.Field] = [
         .signatory, .placeOfIssue, .purpose, .category, .taxOffice, .exemptionNotice, .exemptionDate, .legalText,
-        .bankDetails,
+        .bankDetails, .invoiceNote,
     ]
 
     private struct Country: Sendable {
@@ -81,6 +82,12 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
                     field == .exemptionDate
                     ? form.optional(field.name, field.label, .date)?.description
                     : form.optional(field.name, field.label, field.rule)
+            }
+            // Only an organization that sends invoices needs it, and these show its bank details.
+            if settings.lacksInvoiceNote, settings.values[.bankDetails] != nil,
+                platform.services.database.level >= .invoiceDetails
+            {
+                form.refuse("invoiceNote", "Invoice note", "In this country, an invoice must say why it has no VAT.")
             }
             return settings
         }

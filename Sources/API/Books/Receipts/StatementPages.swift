@@ -78,6 +78,7 @@ struct StatementPages: OrganizerPageGroup {
         /// The donor whose statements are offered for printing.
         let contact: String?
         var warning: String?
+        var hasCorrections = false
         var yearEnd: YearEndView?
         var mailing: Mailing?
     }
@@ -115,6 +116,7 @@ struct StatementPages: OrganizerPageGroup {
         if view.offersYearEnd {
             let settings = try await platform.receipts.settings(of: visit.id, for: user)
             view.warning = visit.identity.flatMap { settings.warning(for: $0, at: now) }
+            view.hasCorrections = try await snapshot.hasPendingCorrections(visit.id)
             let state = try await platform.statements.yearEnd(year, of: visit.id, for: user)
             let page = try await platform.statements.donors(of: state, call.page(limit: Self.pageSize), for: user)
             let (more, checked) = (call.next(page).map { "\($0)&year=\(year)" }, clock.text(state.updatedAt))

@@ -2,19 +2,24 @@ package import APIPlatform
 package import PDF
 
 extension [Receipt] {
-    /// Lays out one or more receipts or statements as one file. Each begins on a new page.
+    /// Lays out one or more receipts or statements as one file. Each begins on a new page, except the tax
+    /// receipts that a leading statement can carry as its rows.
     ///
     /// - Parameter size: Nil for the usual size of the currency.
     package func document(in language: Language, size: PaperSize?, _ platform: Platform) async throws -> Document {
         let size = size ?? last?.lines.last.map { PaperSize(defaultFor: $0.money.currency) } ?? .a4
         var documents: [Document] = []
-        for receipt in self {
+        let carried = filter { self[0].carries($0) }
+        for receipt in self where !self[0].carries(receipt) {
             let letterhead = try await platform.letterheads.printable(
                 receipt.issuer,
                 in: receipt.language(for: language)
             )
-            let signature = try await platform.letterheads.signature(of: receipt)
-            documents.append(receipt.document(in: language, size, on: letterhead, signedWith: signature))
+            let rows = documents.isEmpty ? carried : []
+            let signature = try await platform.letterheads.signature(of: rows.last ?? receipt)
+            documents.append(
+                receipt.document(in: language, size, on: letterhead, carrying: rows, signedWith: signature)
+            )
         }
         var file = documents[0]
         // A file has one footer, which must not name one issuer below the page of another.
@@ -38,14 +43,30 @@ extension Receipt {
         return DocumentLanguage(allowed.contains(wanted) ? wanted : allowed[0])
     }
 
+    /// Whether this is a statement whose row says all that a tax receipt does, in a country that accepts such a letter.
+    fileprivate func carries(_ receipt: Receipt) -> Bool {
+        guard isLetter, isValid, receipt.isValid, receipt.taxForm?.letterNote != nil else { return false }
+        return receipt.recipient.name == recipient.name
+            && receipt.issuer.registrationNumber == issuer.registrationNumber
+            && receipt.lines.allSatisfy { line in
+                line.benefit == nil
+                    && lines.contains { $0.gift == line.gift && $0.net == line.net && $0.date == line.date }
+            }
+    }
+
     fileprivate func document(
         in wanted: Language,
         _ size: PaperSize,
         on letterhead: DocumentLetterhead,
+        carrying rows: [Receipt],
         signedWith signature: DocumentLogo?
     ) -> Document {
         let language = language(for: wanted)
-        if let period { return statement(period, on: letterhead).document(in: language, size) }
+        if let period {
+            var statement = statement(period, on: letterhead, carrying: rows)
+            statement.receiptTerms?.signature = signature
+            return statement.document(in: language, size)
+        }
         var receipt = receipt(in: language, on: letterhead)
         receipt.terms.signature = signature
         return receipt.document(in: language, size)
@@ -74,6 +95,9 @@ extension Receipt {
         let methods: [String: OfflinePaymentMethod] = ["cash": .cash, "cheque": .cheque, "transfer": .transfer]
         if kind == .offlineGift || kind == .tickets && paidAt == nil {
             receipt.offlineMethod = methods[first.method] ?? .other
+            receipt.installments = first.installments.map {
+                ($0.date.midnight, Amount(Money($0.amount, first.money.currency)), methods[$0.method] ?? .other)
+            }
         } else if receipt.source == .card {
             receipt.methodTitle = GatewayMethod(first.method)?.title
         }
@@ -102,8 +126,18 @@ extension Receipt {
         return terms
     }
 
-    private func statement(_ period: StatementPeriod, on letterhead: DocumentLetterhead) -> GiftStatement {
-        let entries = lines.map { $0.entry(on: $0.date, $0.share(of: nil)) }
+    private func statement(
+        _ period: StatementPeriod,
+        on letterhead: DocumentLetterhead,
+        carrying rows: [Receipt]
+    ) -> GiftStatement {
+        var numbers: [UInt64: String] = [:]
+        for receipt in rows { for line in receipt.lines { numbers[line.gift] = receipt.printedNumber } }
+        let entries = lines.map { line in
+            var share = line.share(of: nil)
+            if !rows.isEmpty { share.transaction = numbers[line.gift] ?? "" }
+            return line.entry(on: line.date, share)
+        }
         var statement = GiftStatement(
             letterhead: letterhead,
             donor: recipient.name,
@@ -111,6 +145,16 @@ extension Receipt {
             entries: entries
         )
         statement.donorAddress = recipient.address
+        statement.isLetter = isLetter
+        if let last = rows.last {
+            var terms = ReceiptTerms()
+            terms.notes = [last.taxForm?.letterNote, last.settings?.values[.legalText]].compactMap(\.self)
+            // Nobody signs hundreds of letters by hand, so they have no empty line for it.
+            if let name = last.settings?.values[.signatory] {
+                if last.settings?.signature == nil { terms.notes.append(name) } else { terms.signatory = name }
+            }
+            statement.receiptTerms = terms
+        }
         (statement.number, statement.marks) = (number?.description, marks)
         statement.period = GiftStatement.Period(
             label: period.label,
@@ -160,5 +204,5 @@ extension ReceiptLine {
 
 extension CalendarDate {
     /// The date is local already, and documents print such times in UTC.
-    var midnight: Int64 { Int64(daysSince1970) * 86_400_000 }
+    package var midnight: Int64 { Int64(daysSince1970) * 86_400_000 }
 }

@@ -13,7 +13,9 @@ extension CharitiesCapability: PageProvider {
             "/organizations/{organization}/receipts",
             in: .donors,
             rank: 50,
-            covering: ["/organizations/{organization}/receipt-settings"]
+            covering: [
+                "/organizations/{organization}/receipt-settings", "/organizations/{organization}/document-corrections",
+            ]
         ),
         MenuEntry("Year end", "/organizations/{organization}/statements", in: .donors, rank: 60),
         MenuEntry("Books", BooksVisit.path, in: .money, rank: 0),

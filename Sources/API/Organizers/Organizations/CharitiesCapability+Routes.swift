@@ -4,7 +4,7 @@ package import APIPlatform
 extension CharitiesCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [
         OrganizationProfileRoutes.self, TeamRoutes.self, StatementRoutes.self, ReceiptRoutes.self,
-        TicketInvoiceRoutes.self,
+        TicketInvoiceRoutes.self, DocumentCorrectionRoutes.self,
         BookRoutes.self, DepositRoutes.self, GatewayPayoutRoutes.self, GiftAidDeclarationRoutes.self,
         GiftAidClaimRoutes.self, SiteRoutes.self,
     ]

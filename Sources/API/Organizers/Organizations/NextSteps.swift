@@ -21,6 +21,7 @@ struct NextSteps: Sendable {
         let (profile, home) = (identity.profile, "/organizations/\(identity.id)")
         let snapshot = try await platform.services.database.snapshot()
         async let start = snapshot.startPage(of: identity.id)
+        async let hasCorrections = snapshot.hasPendingCorrections(identity.id)
         let receipts = try await snapshot.receiptSettings(of: identity.id)
         var steps: [Step] = []
         func add(_ text: String, _ reason: String, at path: String, if isMissing: Bool) {
@@ -44,6 +45,12 @@ struct NextSteps: Sendable {
             add("Upload a signature", warning, at: "/receipt-settings#signature", if: isUnsigned)
             add("Enter your new exemption notice", warning, at: "/receipt-settings#exemptionNotice", if: !isUnsigned)
         }
+        add(
+            "Send corrections",
+            "Some people have a wrong receipt, statement or invoice.",
+            at: "/document-corrections",
+            if: try await hasCorrections
+        )
         let isRequiredMissing = !steps.isEmpty
 
         add(

@@ -36,19 +36,23 @@ struct BillingPages: PageGroup {
 
     @Sendable private func save(_ call: PageCall) async throws -> PageReply {
         let id: ReservationID = try call.id("reservation")
-        let details = try call.read(Self.optionalDetails) ?? BillingDetails()
+        let details = try call.read(Self.details)
         try await call.repeating { try await platform.staffOrders.setBilling(details, of: id, by: call.user()) }
         return .redirect("/reservations/\(id)/invoice")
     }
 
     /// Returns nil if all fields are empty.
     static func optionalDetails(_ form: inout Form) -> BillingDetails? {
-        let details = BillingDetails(
+        ["company", "address", "buyerReference"].allSatisfy { form.text($0) == nil } ? nil : details(&form)
+    }
+
+    /// An invoice must have the buyer's address. The API accepts one without, as it always has.
+    static func details(_ form: inout Form) -> BillingDetails {
+        BillingDetails(
             company: form.optional("company", tr("Company"), SaleRoutes.company),
-            address: form.optional("address", tr("Billing address"), SaleRoutes.address),
+            address: form.required("address", tr("Billing address"), SaleRoutes.address),
             reference: form.optional("buyerReference", tr("Purchase order or reference"), SaleRoutes.reference)
         )
-        return details == BillingDetails() ? nil : details
     }
 
     static func suggesting(_ details: BillingDetails?, in form: Form) -> Form {

@@ -82,7 +82,7 @@ struct StaffOrderPages: OrganizerPageGroup {
             settlement = method == .link ? .link(payBy: payBy) : .invoice(payBy: payBy)
         }
         var draft = StaffOrders.Draft(item, name: name, email: email, settlement)
-        draft.billing = BillingPages.optionalDetails(&form)
+        draft.billing = method == .invoice ? BillingPages.details(&form) : BillingPages.optionalDetails(&form)
         return draft
     }
 

@@ -11,7 +11,8 @@ extension GiftAid {
     ///
     /// - Parameters:
     ///   - day: Nil if the claim is not paid after all.
-    ///   - amount: In pence. Nil for what was claimed. A difference, such as interest, is booked as Gift Aid.
+    ///   - amount: In pence, and negative for a repayment to HMRC. Nil for what is due. A difference, such as interest,
+    ///     is booked as Gift Aid.
     /// - Throws: `invalid`, `claim-withdrawn` or `upgrade-not-finished`.
     package func setPaid(_ id: GiftAidClaimID, on day: CalendarDate?, amount: Int64?) async throws -> GiftAidClaim {
         try await services.database.transact { txn in
@@ -28,8 +29,10 @@ extension GiftAid {
                     "must be a day from the claim's, \(claimed), to today"
                 )
             }
-            if let amount, !(0...OfflineGift.maxAmount).contains(amount) {
-                throw DomainError.invalid("/amount", "out-of-range", "must be from 0 to \(OfflineGift.maxAmount) pence")
+            let range = (old.claim.due < 0 ? -OfflineGift.maxAmount : 0)...OfflineGift.maxAmount
+            if let amount, !range.contains(amount) {
+                let rule = "must be from \(range.lowerBound) to \(range.upperBound) pence"
+                throw DomainError.invalid("/amount", "out-of-range", rule)
             }
             var new = old
             (new.claim.paidOn, new.claim.paid) = (day, day == nil ? nil : amount ?? old.claim.due)

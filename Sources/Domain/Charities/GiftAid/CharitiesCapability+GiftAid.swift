@@ -41,10 +41,7 @@ extension CharitiesCapability {
                     && !excluded.contains($0.id)
             }
             let donors = try await snapshot.donors(ofReceived: gifts, in: organization)
-            return Set(
-                zip(gifts, donors).filter { !coverage.declarations(covering: $0, on: $0.date, from: $1).isEmpty }
-                    .map(\.0.id)
-            )
+            return Set(zip(gifts, donors).filter { coverage.covers($0, from: $1) }.map(\.0.id))
         }
     }
 }

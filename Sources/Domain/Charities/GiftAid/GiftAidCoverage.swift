@@ -34,6 +34,12 @@ struct GiftAidCoverage {
     /// Nil for a void one.
     subscript(id: GiftAidDeclarationID) -> GiftAidDeclaration? { byID[id] }
 
+    func covers(_ gift: ReceivedGift, from donor: Donor?) -> Bool {
+        declarations(covering: gift, on: gift.date, from: donor).contains { $0.isByGiver(of: gift, from: donor) }
+    }
+
+    /// Includes those of other people who were merged with the giver.
+    ///
     /// Returns the best first: the gift's own, then those of its own record, and among equals the latest.
     func declarations(covering gift: ReceivedGift, on day: CalendarDate, from donor: Donor?) -> [GiftAidDeclaration] {
         if gift.isFromCompany(donor) || !gift.isOutrightGift { return [] }
@@ -68,9 +74,25 @@ extension Snapshot {
         let pounds = gifts.filter { $0.money.currency == GiftAidChoice.currency }
         if pounds.isEmpty { return [] }
         let coverage = try await GiftAidCoverage(of: donor, in: self)
-        let covered = pounds.filter { !coverage.declarations(covering: $0, on: $0.date, from: donor).isEmpty }.map(\.id)
+        let covered = pounds.filter { coverage.covers($0, from: donor) }.map(\.id)
         let exclusions = try await entries(at: covered.map { GiftAidKeys.exclusion($0, of: id) })
         return Set(zip(covered, exclusions).filter { $1 == nil }.map(\.0))
+    }
+}
+
+extension GiftAidDeclaration {
+    /// Returns false if it reaches a gift only through a merge with a record that names another person, such as a spouse.
+    func isByGiver(of gift: ReceivedGift, from merged: Donor?) -> Bool {
+        guard let records = merged?.records, records.count > 1, id != gift.declarationID else { return true }
+        let givers = records.filter { $0.id == gift.offline?.contact || gift.payer != nil && $0.user == gift.payer }
+        // Staff have moved the gift here.
+        if givers.isEmpty { return true }
+        let names =
+            [PersonName(first: details.firstName, last: details.lastName)]
+            + records.filter { $0.id == donor }.map { PersonName($0.details.name) }
+        // The guests of one mailbox share a user, and differ only by name.
+        if givers.count > 1, let guest = gift.guestName { return names.contains(where: PersonName(guest).mayBe) }
+        return givers[0].id == donor || names.contains(where: PersonName(givers[0].details.name).mayBe)
     }
 }
 

@@ -52,7 +52,9 @@ struct GiftAidPlanner {
                 !$0.isAnonymous && !$0.isVoid && $0.money.currency == GiftAidChoice.currency
             }
             for (gift, donor) in zip(named, try await snapshot.donors(ofReceived: named, in: organization)) {
-                if let line = try await review(gift, from: donor), isSelected(gift) { add(line) }
+                if let line = try await review(gift, from: donor), isSelected(gift) {
+                    add(line, for: gift, from: donor)
+                }
             }
             keepOldestGifts()
         }
@@ -70,15 +72,17 @@ struct GiftAidPlanner {
         return GiftAidSchedule(claim: claim, gifts: gifts, adjustments: adjustments, held: held)
     }
 
-    private mutating func add(_ line: GiftAidLine) {
-        guard let doubt = coverage[line.declaration]?.details.giftAidDoubt else { return gifts.append(line) }
+    private mutating func add(_ line: GiftAidLine, for gift: ReceivedGift, from donor: Donor?) {
+        guard let doubt = coverage[line.declaration]?.doubt(about: gift, from: donor) else { return gifts.append(line) }
         if held.count < GiftAidSchedule.maxLines { held.append(.init(line: line, doubt: doubt)) }
     }
 
     /// Adjusts a gift if too much of it is claimed, and returns a line if more can be.
     private mutating func review(_ gift: ReceivedGift, from donor: Donor?) async throws -> GiftAidLine? {
         let last = claimed.removeValue(forKey: gift.id)
-        let (day, isExcluded) = (last?.date ?? gift.date, excluded.contains(gift.id))
+        // Staff can correct the day of an offline gift. That of an online gift changes only with the time zone.
+        let day = gift.source == .offline ? gift.date : last?.date ?? gift.date
+        let isExcluded = excluded.contains(gift.id)
         let amount = isExcluded ? 0 : gift.money.amount - gift.returnedToDonor
         let covering = coverage.declarations(covering: gift, on: day, from: donor)
         if let last {
@@ -91,7 +95,8 @@ struct GiftAidPlanner {
             }
             guard adjust(last, to: 0, .undeclared) else { return nil }
         }
-        guard amount > 0, let source = covering.first(where: { $0.details.giftAidDoubt == nil }) ?? covering.first
+        guard amount > 0,
+            let source = covering.first(where: { $0.doubt(about: gift, from: donor) == nil }) ?? covering.first
         else { return nil }
         return GiftAidLine(gift.id, on: day, under: source, from: 0, to: amount)
     }
@@ -99,7 +104,10 @@ struct GiftAidPlanner {
     /// Returns a line's declaration if only an erasure has parted it from the gift, which makes no claim wrong.
     private func declarationCutOff(from donor: Donor?, of line: GiftAidLine) async throws -> GiftAidDeclaration? {
         guard let source = coverage[line.declaration], !source.isRevoked(on: line.date) else { return nil }
-        if donor?.name == nil { return source }
+        guard let donor, donor.name != nil else { return source }
+        // Otherwise the gift has been moved to somebody else.
+        let declarant = PersonName(first: source.details.firstName, last: source.details.lastName)
+        guard donor.records.contains(where: { declarant.mayBe(PersonName($0.details.name)) }) else { return nil }
         return try await snapshot.donor(source.donor, of: organization)?.name == nil ? source : nil
     }
 
@@ -117,6 +125,12 @@ struct GiftAidPlanner {
     }
 
     private static func isOlder(_ a: GiftAidLine, _ b: GiftAidLine) -> Bool { (a.date, a.gift) < (b.date, b.gift) }
+}
+
+extension GiftAidDeclaration {
+    fileprivate func doubt(about gift: ReceivedGift, from donor: Donor?) -> TaxDetails.Doubt? {
+        details.giftAidDoubt ?? (isByGiver(of: gift, from: donor) ? nil : .couple)
+    }
 }
 
 extension [GiftAidLine] {

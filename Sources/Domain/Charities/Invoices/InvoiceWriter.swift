@@ -1,4 +1,5 @@
 internal import DomainAccounts
+internal import DomainCalendar
 package import DomainCore
 internal import DomainEvents
 internal import DomainNotifications
@@ -33,20 +34,32 @@ struct InvoiceWriter: Sendable {
         }
         let (now, total) = (try await txn.now(), sale.netPrice)
         guard sale.status == .paid, total.amount > 0 else {
+            if last?.cancelledAt == nil { try await notifyBuyer(of: last, in: txn) }
             return try await cancel(last, for: nil, at: now, in: txn)
         }
-        let bankDetails = try await txn.receiptSettings(of: organization)?.values[.bankDetails]
+        let settings = try await txn.receiptSettings(of: organization)
+        let (bankDetails, hasDetails) = (settings?.values[.bankDetails], txn.level >= .invoiceDetails)
+        let note = hasDetails ? settings?.invoiceNote(for: billing) : nil
+        // An event without a date is supplied with its tickets.
+        let suppliedOn =
+            hasDetails ? event.details.starts.map(day) ?? last?.suppliedOn ?? day(last?.issuedAt ?? now) : nil
         // After a bounced cheque, more may be due than the invoice says.
         if let last, last.cancelledAt == nil, last.total == total, sale.due.amount <= last.due,
             last.billing.agrees(with: billing),
-            comparison == .amounts || last.issuer == issuer && last.bankDetails == bankDetails
+            comparison == .amounts
+                || (last.issuer, last.bankDetails, last.note, last.suppliedOn) == (
+                    issuer, bankDetails, note, suppliedOn
+                )
         {
             return last
         }
         var lines: [SaleInvoice.Line] = []
         for item in sale.items {
             let name = try await txn.ticketType(item.type, of: event.id)?.details.name ?? ""
-            lines.append(.init(text: "\(item.quantity) × \(name)", amount: item.quantity * item.price))
+            let unitPrice = hasDetails ? item.price : nil
+            lines.append(
+                .init(text: "\(item.quantity) × \(name)", amount: item.quantity * item.price, unitPrice: unitPrice)
+            )
         }
         let invoice = SaleInvoice(
             organization: organization,
@@ -63,11 +76,24 @@ struct InvoiceWriter: Sendable {
             total: total,
             due: sale.due.amount,
             payBy: sale.isUnpaid ? sale.staffOrder?.payBy : nil,
-            replaces: last?.number
+            replaces: last?.number,
+            suppliedOn: suppliedOn,
+            note: note
         )
+        // New billing details have a mail of their own.
+        if last?.billing.agrees(with: billing) == true { try await notifyBuyer(of: last, in: txn) }
         _ = try await cancel(last, for: invoice.number, at: now, in: txn)
         try await txn.insert(invoice)
         return invoice
+    }
+
+    private func day(_ time: Instant) -> CalendarDate {
+        NamedTimeZone(storedOrUTC: event.details.timeZone ?? issuer.timeZone).date(at: time)
+    }
+
+    private func notifyBuyer(of cancelled: SaleInvoice?, in txn: Transaction) async throws {
+        guard let cancelled else { return }
+        try await InvoiceMail(organization: cancelled.organization, number: cancelled.number).schedule(in: txn)
     }
 
     private func cancel(
@@ -92,6 +118,13 @@ struct InvoiceWriter: Sendable {
         if since == nil { since = try await txn.creationTime(of: id) }
         guard let since else { return 0 }
         return try await NumberSeries.resume(after: last?.number ?? 0, storedAt: since, in: txn)
+    }
+}
+
+extension ReceiptSettings {
+    fileprivate func invoiceNote(for billing: BillingDetails) -> String? {
+        let parts = [values[.invoiceNote], billing.company == nil ? nil : country?.businessTerms].compactMap(\.self)
+        return parts.isEmpty ? nil : parts.joined(separator: "\n")
     }
 }
 

@@ -1,6 +1,12 @@
 package import DomainCore
 package import DomainNotifications
 package import DomainTickets
+package import KVStore
+
+extension FeatureLevel {
+    /// An invoice's date of supply, unit prices and note.
+    package static let invoiceDetails: FeatureLevel = 6
+}
 
 /// An invoice for tickets, with everything that it prints. Once issued, only its status changes.
 package struct SaleInvoice: Record, Hashable {
@@ -9,6 +15,8 @@ package struct SaleInvoice: Record, Hashable {
         package let text: String
         /// In minor units, before any discount.
         package let amount: Int64
+        /// Nil below feature level 6.
+        package internal(set) var unitPrice: Int64?
         package var unknownFields = UnknownFields()
     }
 
@@ -30,6 +38,9 @@ package struct SaleInvoice: Record, Hashable {
     package let due: Int64
     package let payBy: Instant?
     package let replaces: UInt64?
+    /// The day of the event. This and the note are nil below feature level 6.
+    package let suppliedOn: CalendarDate?
+    package let note: String?
     package internal(set) var cancelledAt: Instant?
     package internal(set) var replacedBy: UInt64?
     package var unknownFields = UnknownFields()
@@ -50,11 +61,13 @@ extension SaleInvoice.Line {
     package init(from reader: inout RecordReader) throws(RecordError) {
         text = try reader.text(1)
         amount = try reader.signed(2)
+        unitPrice = try reader.signed(ifPresent: 3)
     }
 
     package func write(to writer: inout RecordWriter) {
         writer.text(1, text)
         writer.signed(2, amount)
+        writer.signed(3, unitPrice)
     }
 }
 
@@ -77,6 +90,8 @@ extension SaleInvoice {
         replaces = try reader.number(ifPresent: 15)
         cancelledAt = try reader.instant(ifPresent: 16)
         replacedBy = try reader.number(ifPresent: 17)
+        suppliedOn = try reader.text(ifPresent: 18).flatMap { CalendarDate($0) }
+        note = try reader.text(ifPresent: 19)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -97,6 +112,8 @@ extension SaleInvoice {
         writer.number(15, replaces)
         writer.instant(16, cancelledAt)
         writer.number(17, replacedBy)
+        writer.text(18, suppliedOn?.description)
+        writer.text(19, note)
     }
 }
 

@@ -40,7 +40,7 @@ extension CharitiesCapability: ReceivedGiftObserver {
             try await declare(txn)
             for case let receipt? in try await update.apply(in: txn)
             where receipt.kind == .donation && redirected.contains(receipt.lines[0].gift) {
-                try await txn.schedule(ReceiptMail(.copy, of: receipt, by: nil))
+                try await txn.schedule(ReceiptMail(.copy, receipt.issuedNumber, of: organization, by: nil))
             }
         }
     }

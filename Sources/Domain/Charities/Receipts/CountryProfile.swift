@@ -12,6 +12,12 @@ package struct CountryProfile: Sendable, CaseIterable {
     package var needsDonorAddress = true
     package var coversCompanies = true
     package var needsSignature = false
+    /// Whether a gift by post counts from the day on which it was mailed.
+    package var countsPostmark = false
+    /// Whether an invoice without VAT must give the reason.
+    package var needsInvoiceNote = false
+    /// What an invoice to a company must state.
+    var businessTerms: String?
     /// How much of a gift its donor may receive in return. The rest is certified. Nil for no limit.
     package var maxBenefitPercent: Int64? = 0
     /// Nil if the country prescribes a form of its own, or has no tax receipts.
@@ -33,6 +39,8 @@ package struct CountryProfile: Sendable, CaseIterable {
         package var note: String?
         /// The note for tickets and other benefits. Without one, tickets get no tax receipt.
         package var benefitNote: String?
+        /// Set if several receipts may be printed as the rows of one letter, which then has this note.
+        package var letterNote: String?
     }
 
     package static let allCases = [unitedStates, canada, france, unitedKingdom, germany]
@@ -41,6 +49,7 @@ package struct CountryProfile: Sendable, CaseIterable {
         name: "US",
         title: "United States",
         needsDonorAddress: false,
+        countsPostmark: true,
         maxBenefitPercent: nil,
         form: Form(
             languages: [.english],
@@ -48,7 +57,9 @@ package struct CountryProfile: Sendable, CaseIterable {
             eligibleLabel: "Deductible part",
             note: "Keep this acknowledgment with your tax records.",
             benefitNote: "For federal income tax purposes, you may deduct only the amount by which your payment "
-                + "exceeds the value of the goods or services that you received. That value is our good-faith estimate."
+                + "exceeds the value of the goods or services that you received. That value is our good-faith estimate.",
+            letterNote: "This letter is your copy of the acknowledgments whose numbers it lists. We provided no goods "
+                + "or services in return for those contributions. Keep it with your tax records."
         )
     )
 
@@ -57,6 +68,7 @@ package struct CountryProfile: Sendable, CaseIterable {
         title: "Canada",
         requiredFields: [.signatory, .placeOfIssue],
         needsSignature: true,
+        countsPostmark: true,
         maxBenefitPercent: 80,
         form: Form(
             languages: [.english, .french],
@@ -74,6 +86,8 @@ package struct CountryProfile: Sendable, CaseIterable {
         requiredFields: [.signatory, .purpose, .category],
         coversCompanies: false,
         needsSignature: true,
+        needsInvoiceNote: true,
+        businessTerms: "Indemnité forfaitaire pour frais de recouvrement en cas de retard de paiement : 40 €.",
         form: Form(
             languages: [.french],
             title: "Reçu des dons et versements effectués par les particuliers",
@@ -93,6 +107,7 @@ package struct CountryProfile: Sendable, CaseIterable {
         name: "DE",
         title: "Germany",
         requiredFields: [.signatory, .placeOfIssue, .purpose, .taxOffice, .exemptionNotice],
+        needsInvoiceNote: true,
         smallGifts: (
             300_00, "EUR",
             Form(

@@ -14,6 +14,30 @@ extension Notices {
     )
     .exempt(.reserved)
 
+    static let invoiceCancelled = Notice(
+        148,
+        "invoice-cancelled",
+        .receipts,
+        [
+            .english: .init(
+                "Invoice {number} from {organization} is cancelled",
+                "Invoice {number} is no longer valid. If there is a replacement, it is attached."
+            ),
+            .german: .init(
+                "Rechnung {number} von {organization} ist storniert",
+                "Die Rechnung {number} gilt nicht mehr. Falls Sie einen Ersatz erhalten, liegt er bei."
+            ),
+            .spanish: .init(
+                "La factura {number} de {organization} está anulada",
+                "La factura {number} ya no es válida. Si le corresponde una nueva, va adjunta."
+            ),
+            .french: .init(
+                "La facture {number} de {organization} est annulée",
+                "La facture {number} n'est plus valable. Si une autre la remplace, elle est jointe."
+            ),
+        ]
+    )
+
     static let receiptCancelled = Notice(
         147,
         "receipt-cancelled",

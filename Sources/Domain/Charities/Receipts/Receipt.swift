@@ -4,7 +4,7 @@ package import DomainNotifications
 
 /// A receipt or a yearly statement, with everything that it prints. One without ``issuedAt`` is a draft.
 ///
-/// Once issued, only its status changes: ``cancelledAt``, ``replacedBy``, ``isMailed`` and ``delivery``.
+/// Once issued, only its status changes: whether it is valid, and who holds it.
 package struct Receipt: Record, Hashable {
     package enum Kind: UInt64, Hashable, Sendable, CaseIterable {
         /// One organization's part of a donation.
@@ -54,7 +54,8 @@ package struct Receipt: Record, Hashable {
     var donor: DonorID?
     /// The user who paid online.
     var payer: UserID?
-    /// Set if staff have moved an online gift, and then made its receipt out to this donor instead of the payer.
+    /// The donor that it names, if that is not its payer or ``donor``: staff have moved an online gift and corrected
+    /// its receipt, or an offline gift's record was merged into this one.
     var addressee: DonorID?
     /// True for an imported gift, until staff state that its earlier platform has not certified it.
     package internal(set) var mayBeCertifiedElsewhere = false
@@ -71,6 +72,14 @@ package struct Receipt: Record, Hashable {
     package internal(set) var language: Language?
     /// Whether staff have typed a statement's recipient, which then no longer follows the donor's record.
     var isCorrected = false
+    /// The donor records to whose addresses it went. Empty if it was delivered below feature level 6.
+    var heldBy: [DonorID] = []
+    /// The earlier documents that its donor still holds in its place, until it is delivered.
+    var heldPredecessors: [ReceiptNumber] = []
+    /// Whether its holders have been notified of its cancellation.
+    var isRecalled = false
+    /// Whether a statement is printed with a greeting, and can carry tax receipts as its rows.
+    package internal(set) var isLetter = false
     package var unknownFields = UnknownFields()
 
     init(
@@ -90,6 +99,9 @@ package struct Receipt: Record, Hashable {
     }
 
     package var isValid: Bool { cancelledAt == nil }
+
+    /// Whether the organization has mailed or posted it. Online payers also get a receipt without that.
+    package var isDelivered: Bool { isMailed || delivery != nil }
 
     package var status: String { isValid ? "valid" : replacedBy == nil ? "cancelled" : "replaced" }
 
@@ -125,6 +137,10 @@ package struct Receipt: Record, Hashable {
         delivery = try reader.choice(ifPresent: 50)
         language = try reader.text(ifPresent: 51).flatMap(Language.init(rawValue:))
         isCorrected = try reader.flag(ifPresent: 52) ?? false
+        heldBy = try reader.numbers(53).map { DonorID($0) }
+        heldPredecessors = try reader.receiptNumbers(54)
+        isRecalled = try reader.flag(ifPresent: 55) ?? false
+        isLetter = try reader.flag(ifPresent: 56) ?? false
         guard number != nil, !lines.isEmpty else { throw RecordError("a receipt has no number or no lines") }
     }
 
@@ -155,6 +171,10 @@ package struct Receipt: Record, Hashable {
         writer.choice(50, delivery)
         writer.text(51, language?.rawValue)
         writer.flag(52, isCorrected ? true : nil)
+        writer.numbers(53, heldBy.map(\.rawValue))
+        writer.texts(54, heldPredecessors.map(\.description))
+        writer.flag(55, isRecalled ? true : nil)
+        writer.flag(56, isLetter ? true : nil)
     }
 }
 
@@ -170,7 +190,14 @@ extension Receipt {
         guard donor == draft.donor, lines.elementsEqual(draft.lines, by: { $0.agrees(with: $1) }) else { return false }
         // A ticket type may be renamed, but what a donor received changes only by a correction.
         if kind == .offlineGift, !lines[0].hasSameTerms(as: draft.lines[0]) { return false }
+        if kind != .statement, lines[0].isOffline, lines[0].method != draft.lines[0].method { return false }
         return period?.first == draft.period?.first && period?.isOver == draft.period?.isOver
+    }
+
+    /// Whether it has every line of an earlier document unchanged, so that nothing on that one was wrong.
+    func restates(_ earlier: Receipt) -> Bool {
+        let own = Dictionary(lines.map { ($0.gift, $0) }) { first, _ in first }
+        return earlier.lines.allSatisfy { line in own[line.gift].map(line.agrees(with:)) == true }
     }
 
     /// Returns the draft of a replacement. A receipt that stays with its donor takes only the new amounts.
@@ -185,7 +212,8 @@ extension Receipt {
         (next.settings, next.dedication) = (settings, dedication)
         (next.addressee, next.mayBeCertifiedElsewhere) = (addressee, mayBeCertifiedElsewhere)
         for (index, line) in lines.enumerated() where line.event == next.lines[index].event {
-            (next.lines[index].cause, next.lines[index].date) = (line.cause, line.date)
+            next.lines[index].cause = line.cause
+            if !line.isOffline { next.lines[index].date = line.date }
         }
         if kind == .offlineGift, !lines[0].hasSameTerms(as: next.lines[0]) { next.applyProfile() }
         if isCertifiable, settings?.country?.needsSignature == true {

@@ -30,7 +30,7 @@ struct ReceiptDrafter {
         start = try await SeriesStart(cached)
         issuer = try await cached.letterhead(of: identity)
         var settings = try await cached.receiptSettings(of: organization)
-        settings?.values[.bankDetails] = nil
+        for field in ReceiptSettings.Field.allCases where field.isForInvoices { settings?.values[field] = nil }
         zone = NamedTimeZone(storedOrUTC: issuer.timeZone)
         if settings?.isExemptionExpired(on: zone.date(at: snapshot.timestamp.instant)) == true {
             settings?.values[.exemptionNotice] = nil
@@ -109,9 +109,11 @@ struct ReceiptDrafter {
             var draft = draft(.offlineGift, line.gift, to: recipient, [line], isOld: isOld)
             (draft.donor, draft.lines[0].isGiftAided) = (gift.contact, declared.contains(line.gift))
             draft.mayBeCertifiedElsewhere = gift.mayBeCertifiedElsewhere
+            if donors[index]?.id != gift.contact { draft.addressee = donors[index]?.id }
             draft.applyProfile()
             var target = RegisterTarget(draft)
             target.isWithdrawn = gift.isVoid
+            target.donor = donors[index]
             if gift.isVoid, gift.importID != nil { target.issuesFirst = false }
             return target
         }

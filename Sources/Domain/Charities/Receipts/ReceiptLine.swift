@@ -5,6 +5,15 @@ internal import DomainDonors
 
 /// One gift, or one purchase of tickets, on a ``Receipt``.
 package struct ReceiptLine: Record, Hashable {
+    /// One of several payments for the same tickets.
+    package struct Installment: Record, Hashable {
+        package let date: CalendarDate
+        /// In minor units.
+        package let amount: Int64
+        package let method: String
+        package var unknownFields = UnknownFields()
+    }
+
     /// The id of the transaction, the offline gift, or the order that was paid offline.
     package let gift: UInt64
     package let event: EventID
@@ -24,6 +33,8 @@ package struct ReceiptLine: Record, Hashable {
     package internal(set) var isGiftAided = false
     /// On a statement, the company for which its donor has paid this gift.
     package internal(set) var company: String?
+    /// Oldest first. Empty for a single payment, and below feature level 6.
+    package internal(set) var installments: [Installment] = []
     package var unknownFields = UnknownFields()
 
     package var net: Int64 { max(0, money.amount - returned) }
@@ -35,9 +46,33 @@ package struct ReceiptLine: Record, Hashable {
         (benefit, valueReceived, isPlainSale) == (other.benefit, other.valueReceived, other.isPlainSale)
     }
 
-    func agrees(with other: ReceiptLine) -> Bool {
-        (gift, event, money, returned) == (other.gift, other.event, other.money, other.returned)
-            && (valueReceived, isPlainSale) == (other.valueReceived, other.isPlainSale)
+    var isOffline: Bool { OfflineGift.Method.allCases.contains { $0.name == method } }
+
+    /// The day of an online payment does not count, because it changes with the organization's time zone.
+    func agrees(with draft: ReceiptLine) -> Bool {
+        if isOffline, date != draft.date || !hasInstallments(of: draft) { return false }
+        return (gift, event, money, returned) == (draft.gift, draft.event, draft.money, draft.returned)
+            && (valueReceived, isPlainSale) == (draft.valueReceived, draft.isPlainSale)
+    }
+
+    /// A receipt from below feature level 6 has only the last day, which is wrong if a payment was in another year.
+    private func hasInstallments(of draft: ReceiptLine) -> Bool {
+        if installments.isEmpty { return draft.installments.allSatisfy { $0.date.year == date.year } }
+        return installments == draft.installments
+    }
+}
+
+extension ReceiptLine.Installment {
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        date = try reader.receiptDate(1)
+        amount = try reader.signed(2)
+        method = try reader.text(3)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.text(1, date.description)
+        writer.signed(2, amount)
+        writer.text(3, method)
     }
 }
 
@@ -55,6 +90,7 @@ extension ReceiptLine {
         isPlainSale = try reader.flag(ifPresent: 10) ?? false
         isGiftAided = try reader.flag(ifPresent: 11) ?? false
         company = try reader.text(ifPresent: 20)
+        installments = try reader.records(21)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -70,6 +106,7 @@ extension ReceiptLine {
         writer.flag(10, isPlainSale ? true : nil)
         writer.flag(11, isGiftAided ? true : nil)
         writer.text(20, company)
+        writer.records(21, installments)
     }
 }
 
@@ -106,11 +143,11 @@ package struct StatementPeriod: Record, Hashable {
     /// the order of ids and of times.
     var earliest: Instant { Instant(milliseconds: UInt64(max(0, first.daysSince1970 - 2)) * 86_400_000) }
 
-    /// Selects the gifts that may belong to the year in some time zone.
+    /// Selects the gifts that may belong to the year in some time zone, or by their postmark.
     var filter: ReceivedGiftFilter {
         var filter = ReceivedGiftFilter()
         filter.from = CalendarDate(daysSince1970: max(0, first.daysSince1970 - 1))
-        filter.to = CalendarDate(daysSince1970: last.daysSince1970 + 1)
+        filter.to = CalendarDate(daysSince1970: last.daysSince1970 + TaxTerms.maxDaysInPost)
         return filter
     }
 

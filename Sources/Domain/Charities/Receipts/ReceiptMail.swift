@@ -1,8 +1,5 @@
-internal import DomainAccounts
 internal import DomainCore
-internal import DomainDonations
 internal import DomainDonors
-internal import DomainEvents
 package import DomainNotifications
 internal import KVStore
 
@@ -25,10 +22,10 @@ struct ReceiptMail: Job {
     var revision: UInt64 { organization.rawValue << 1 | reason.rawValue & 1 }
     var unknownFields = UnknownFields()
 
-    init(_ reason: Reason, of receipt: Receipt, by author: UserID?) {
+    init(_ reason: Reason, _ number: ReceiptNumber, of organization: OrganizationID, by author: UserID?) {
         self.reason = reason
-        organization = receipt.organization
-        number = receipt.issuedNumber
+        self.organization = organization
+        self.number = number
         self.author = author
     }
 
@@ -52,38 +49,99 @@ struct ReceiptMail: Job {
             ? .reserved : .account(author ?? UserID(organization.rawValue), for: organization)
     }
 
-    static func handler(_ notifier: Notifier) -> JobHandler {
+    static func handler(_ notifier: Notifier, _ receipts: Receipts, _ directory: DonorDirectory) -> JobHandler {
         .commit(Self.self) { job, run in
-            let (snapshot, organization) = (run.snapshot, job.organization)
-            let attached = try await snapshot.receiptAndReplacement(job.number, of: organization)
-            guard notifier.settings.hasMail, let receipt = attached.first,
-                let delivery = try await snapshot.delivery(of: receipt)
-            else { return { _ in } }
-            let language =
-                if receipt.kind == .tickets, let payer = receipt.payer {
-                    try await snapshot.language(ofUser: payer)
-                } else {
-                    try await snapshot.language(of: snapshot.holder(of: receipt), in: organization)
-                }
-            let mail = AddressMail(
-                to: delivery.address,
-                notice: job.reason == .copy ? Notices.receiptCopy : Notices.receiptCancelled,
-                subject: NoticeSubject("receipt", job.subject),
-                facts: [
-                    NoticeArgument("organization", .text(receipt.issuer.name ?? receipt.lines[0].cause)),
-                    NoticeArgument("number", .text(job.number.description)), NoticeArgument(organization: organization),
-                ],
-                language: language,
-                isOptional: false,
-                cause: job.cause,
-                tracking: delivery.tracking
-            )
-            let send = try await notifier.notify([mail], run.group)
-            return { txn in
-                try await send(txn)
-                var writer = try await RegisterWriter(of: organization, in: txn)
-                for receipt in attached { try await writer.markMailed(receipt.issuedNumber) }
+            guard let receipt = try await run.snapshot.receipt(job.number, of: job.organization) else {
+                return { _ in }
             }
+            if job.reason == .copy { return try await job.copy(receipt, notifier, run) }
+            if receipt.isRecalled { return { _ in } }
+            try await receipts.reissueStatement(after: receipt, run.snapshot)
+            return try await job.recall(notifier, directory, run)
+        }
+    }
+
+    private func copy(_ receipt: Receipt, _ notifier: Notifier, _ run: JobRun) async throws -> JobChanges {
+        let holder = try await run.snapshot.addressee(of: receipt)
+        guard notifier.settings.hasMail, let address = holder.email else { return { _ in } }
+        return try await mail(receipt, to: holder, at: address, notifier, run.snapshot, run.group)
+    }
+
+    /// Mails each holder what has become of their document, and lists it for the post if one cannot be reached.
+    private func recall(_ notifier: Notifier, _ directory: DonorDirectory, _ run: JobRun) async throws -> JobChanges {
+        // A statement's replacement is newer than the run's snapshot.
+        let snapshot = try await run.group.database.snapshot().remembering()
+        guard let receipt = try await snapshot.receipt(number, of: organization) else { return { _ in } }
+        let holders = try await snapshot.holders(of: receipt)
+        let mayMail = try await snapshot.mayMailDocuments(of: organization, notifier.settings)
+        var planned: [JobChanges] = []
+        for holder in holders where mayMail {
+            guard let address = holder.email else { continue }
+            if let donor = holder.donor, try await directory.isBounced(donor, snapshot) { continue }
+            planned.append(try await mail(receipt, to: holder, at: address, notifier, snapshot, run.group))
+        }
+        let mails = planned
+        return { txn in
+            guard let stored = try await txn.receipt(number, of: organization), !stored.isRecalled else { return }
+            for send in mails { try await send(txn) }
+            if mails.count < holders.count { return txn.list(.receipt(number), of: organization, as: .toPost) }
+            // Otherwise the holders have yet to get the replacement.
+            guard stored.replacedBy == receipt.replacedBy else { return }
+            var writer = try await RegisterWriter(of: organization, in: txn)
+            try await writer.markRecalled(stored)
+        }
+    }
+
+    private func mail(
+        _ receipt: Receipt,
+        to holder: DocumentHolder,
+        at address: String,
+        _ notifier: Notifier,
+        _ snapshot: Snapshot,
+        _ group: JobGroup
+    ) async throws -> JobChanges {
+        let replacement = try await snapshot.replacement(of: receipt, for: holder)?.number
+        let language =
+            if receipt.kind == .tickets, let payer = receipt.payer {
+                try await snapshot.language(ofUser: payer)
+            } else {
+                try await snapshot.language(of: holder.donor, in: organization)
+            }
+        let mail = AddressMail(
+            to: address,
+            notice: reason == .copy ? Notices.receiptCopy : Notices.receiptCancelled,
+            subject: NoticeSubject("receipt", subject),
+            facts: [
+                NoticeArgument("organization", .text(receipt.issuer.name ?? receipt.lines[0].cause)),
+                NoticeArgument("number", .text(number.description)),
+                NoticeArgument("replacement", .text(replacement?.description ?? "none")),
+                NoticeArgument(organization: organization),
+            ],
+            language: language,
+            isOptional: false,
+            cause: cause,
+            tracking: holder.donor?.mailTracking
+        )
+        let send = try await notifier.notify([mail], group)
+        return { txn in
+            try await send(txn)
+            guard let valid = receipt.isValid ? number : replacement else { return }
+            var writer = try await RegisterWriter(of: organization, in: txn)
+            try await writer.markDelivered(valid, by: nil, to: holder.donor?.mailRecord)
+        }
+    }
+}
+
+extension Receipts {
+    /// Replaces a cancelled statement if its donor has gifts left in that year. It commits on its own. Idempotent.
+    fileprivate func reissueStatement(after cancelled: Receipt, _ snapshot: Snapshot) async throws {
+        guard let year = cancelled.period?.year, try await !snapshot.latestVersion(of: cancelled).isValid,
+            let donor = try await snapshot.holder(of: cancelled), donor.name != nil
+        else { return }
+        do {
+            _ = try await statement(ofDonor: donor.id, from: cancelled.organization, year: year)
+        } catch let error as DomainError where error.code == DomainError.tooManyStatementLines.code {
+            // The cancellation goes out alone, and the year end lists the donor.
         }
     }
 }
@@ -97,52 +155,21 @@ extension Transaction {
     }
 }
 
-extension Snapshot {
-    /// Returns the donor that a document's gift belongs to now. Nil for tickets, and if the donor is deleted.
-    func donor(of receipt: Receipt) async throws -> Donor? {
-        guard let gift = try await onlineGift(of: receipt) else { return try await holder(of: receipt) }
-        return try await donors(of: [gift], in: receipt.organization)[0]
-    }
-
-    /// Returns the donor that a document was issued to, even if its gift has been moved since.
-    func holder(of receipt: Receipt) async throws -> Donor? {
-        var id = receipt.donor ?? receipt.addressee
-        if id == nil, let gift = try await onlineGift(of: receipt) {
-            id = try await payerRecord(of: gift, in: receipt.organization)
-        }
-        guard let id else { return nil }
-        return try await donor(id, of: receipt.organization)
-    }
-
-    private func onlineGift(of receipt: Receipt) async throws -> DonorGift? {
-        guard receipt.kind == .donation, let payer = receipt.payer,
-            let stored = try await donation(DonationID(receipt.subject), of: payer)
-        else { return nil }
-        return stored.record.legs.first { $0.transfer.rawValue == receipt.lines[0].gift }.map { .online(stored, $0) }
-    }
-
-    func delivery(of receipt: Receipt) async throws -> (address: String, tracking: MailTracking?)? {
-        if receipt.kind == .tickets, let payer = receipt.payer {
-            return try await disclose(.acting(payer)).email.map { ($0, nil) }
-        }
-        guard let donor = try await holder(of: receipt) else { return nil }
-        return donor.details.email.map { ($0, donor.mailTracking) }
-    }
-
-    /// Omits a replacement that belongs to another donor.
-    fileprivate func receiptAndReplacement(_ number: ReceiptNumber, of id: OrganizationID) async throws -> [Receipt] {
-        guard let found = try await receipt(number, of: id) else { return [] }
-        guard let number = found.replacedBy, let next = try await receipt(number, of: id), next.donor == found.donor,
-            next.addressee == found.addressee
-        else { return [found] }
-        return [found, next]
-    }
-}
-
 extension MailContext {
     /// Returns the documents of the register that the mail carries.
     package func registeredDocuments() async throws -> [Receipt] {
-        guard let organization, let number = text("number").flatMap(ReceiptNumber.init) else { return [] }
-        return try await snapshot.receiptAndReplacement(number, of: organization)
+        guard let organization, let number = text("number").flatMap(ReceiptNumber.init),
+            let first = try await snapshot.receipt(number, of: organization)
+        else { return [] }
+        let replacement: Receipt?
+        if let named = text("replacement") {
+            guard let next = ReceiptNumber(named) else { return [first] }
+            replacement = try await snapshot.receipt(next, of: organization)
+        } else {
+            // Statements, and mails that an earlier release has queued, do not name it.
+            if first.isValid { return [first] }
+            replacement = try await snapshot.replacement(of: first, for: snapshot.addressee(of: first))
+        }
+        return [first, replacement].compactMap(\.self)
     }
 }

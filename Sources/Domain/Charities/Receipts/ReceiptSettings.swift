@@ -14,14 +14,19 @@ package struct ReceiptSettings: Record, Hashable {
         case taxOffice = 6
         case exemptionNotice = 7
         case legalText = 8
-        /// For invoices and requests to pay. Receipts do not store it. Belongs to feature level 5.
+        /// For invoices and requests to pay. Belongs to feature level 5.
         case bankDetails = 9
         /// In the form `2024-05-03`. Belongs to feature level 5.
         case exemptionDate = 10
+        /// Printed on invoices. Belongs to feature level 6.
+        case invoiceNote = 12
 
         package var name: String { "\(self)" }
 
-        package var isLong: Bool { self == .legalText || self == .bankDetails }
+        /// Receipts neither store nor print these.
+        package var isForInvoices: Bool { self == .bankDetails || self == .invoiceNote }
+
+        package var isLong: Bool { self == .legalText || isForInvoices }
 
         package var maxCharacters: Int { isLong ? 1_000 : 200 }
 
@@ -45,6 +50,12 @@ package struct ReceiptSettings: Record, Hashable {
                 )
             case .legalText: ("Legal text", "Printed below the amounts.")
             case .bankDetails: ("Bank details", "Shown on invoices and in requests to pay, for transfers and cheques.")
+            case .invoiceNote:
+                (
+                    "Invoice note",
+                    "Printed on invoices. In Germany and France, say why you charge no VAT. In France, add your "
+                        + "terms for early and late payment; Gala adds the €40 recovery fee for companies."
+                )
             }
         }
     }
@@ -62,6 +73,9 @@ package struct ReceiptSettings: Record, Hashable {
 
     /// Whether donors get only an acknowledgement, because the country's tax receipts must be signed.
     package var lacksSignature: Bool { signature == nil && country?.needsSignature == true }
+
+    /// Whether invoices lack a note that the country requires.
+    package var lacksInvoiceNote: Bool { values[.invoiceNote] == nil && country?.needsInvoiceNote == true }
 
     package var exemptionDate: CalendarDate? { values[.exemptionDate].flatMap { CalendarDate($0) } }
 
@@ -82,14 +96,18 @@ package struct ReceiptSettings: Record, Hashable {
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         code = try reader.text(ifPresent: 1)
-        for field in Field.allCases { values[field] = try reader.text(ifPresent: field.rawValue) }
+        for field in Field.allCases where field != .invoiceNote {
+            values[field] = try reader.text(ifPresent: field.rawValue)
+        }
         signature = try reader.number(ifPresent: 11)
+        values[.invoiceNote] = try reader.text(ifPresent: 12)
     }
 
     package func write(to writer: inout RecordWriter) {
         writer.text(1, code)
-        for field in Field.allCases { writer.text(field.rawValue, values[field]) }
+        for field in Field.allCases where field != .invoiceNote { writer.text(field.rawValue, values[field]) }
         writer.number(11, signature)
+        writer.text(12, values[.invoiceNote])
     }
 }
 

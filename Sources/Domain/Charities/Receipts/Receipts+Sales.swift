@@ -15,7 +15,7 @@ extension Receipts {
         guard reservation.hasRegisterEntry(at: database.level) else { return nil }
         let snapshot = snapshot.remembering()
         guard let current = try await snapshot.reservation(reservation.id, of: reservation.holder),
-            let (organization, targets) = try await snapshot.registerTargets(for: [current]).first,
+            let (organization, targets) = try await snapshot.registerTargets(for: [current], at: database.level).first,
             var draft = targets[0].draft
         else { return nil }
         if targets[0].isWithdrawn { (draft.cancelledAt, draft.isCertifiable) = (snapshot.timestamp.instant, false) }
@@ -38,14 +38,18 @@ extension Snapshot {
         guard level >= .receiptRegister else { return [] }
         let cached = remembering()
         var updates: [RegisterUpdate] = []
-        for (id, targets) in try await cached.registerTargets(for: sales.filter { $0.hasRegisterEntry(at: level) }) {
+        let registered = sales.filter { $0.hasRegisterEntry(at: level) }
+        for (id, targets) in try await cached.registerTargets(for: registered, at: level) {
             updates.append(try await RegisterUpdate(targets, of: id, cached))
         }
         return updates
     }
 
     /// Returns the targets by organization. The number of round trips does not depend on the number of sales.
-    fileprivate func registerTargets(for sales: [Reservation]) async throws -> [(OrganizationID, [RegisterTarget])] {
+    func registerTargets(
+        for sales: [Reservation],
+        at level: FeatureLevel
+    ) async throws -> [(OrganizationID, [RegisterTarget])] {
         var found: [OrganizationID: [RegisterTarget]] = [:]
         for event in try await requiredEvents(Set(sales.map(\.event)).sorted()) {
             let (id, own) = (event.organizationID, sales.filter { $0.event == event.id })
@@ -57,10 +61,28 @@ extension Snapshot {
             _ = try await entries(at: keys)
             let drafter = try await ReceiptDrafter(of: id, self)
             for sale in try await self.sales(own, of: event) {
-                found[id, default: []].append(try await drafter.target(of: sale, event))
+                var target = try await drafter.target(of: sale, event)
+                // A node learns of a new level late, and must not replace what another has issued with installments.
+                if sale.installments.count > 1,
+                    try await level >= .documentCorrections ? true : hasInstallments(at: target.keys[0], of: id)
+                {
+                    target.draft?.lines[0].installments = sale.installments
+                }
+                found[id, default: []].append(target)
             }
         }
         return found.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+    }
+
+    private func hasInstallments(at key: DomainKey, of id: OrganizationID) async throws -> Bool {
+        try await latestReceipt(at: key, of: id)?.lines[0].installments.isEmpty == false
+    }
+}
+
+extension Sale {
+    fileprivate var installments: [ReceiptLine.Installment] {
+        offlinePayments.filter { !$0.isVoid }.sorted { $0.date < $1.date }
+            .map { .init(date: $0.date, amount: $0.money.amount, method: $0.method.name) }
     }
 }
 

@@ -56,7 +56,7 @@ extension Receipts {
     package func donor(of receipt: Receipt) async throws -> Donor? { try await database.snapshot().donor(of: receipt) }
 
     package func deliveryAddress(of receipt: Receipt) async throws -> String? {
-        try await database.snapshot().delivery(of: receipt)?.address
+        try await database.snapshot().addressee(of: receipt).email
     }
 
     /// Returns a reader of the receipts in one snapshot, without statements.
@@ -115,7 +115,8 @@ extension Receipts {
             let old = try await validReceipt(number, of: id, for: user, txn)
             var draft = drafter.renewed(old, to: correction.recipient)
             draft.issuer = draft.issuer.storable(at: txn.level)
-            if holder != donor, draft.recipient != old.recipient { draft.addressee = donor }
+            let isMerged = old.kind == .offlineGift && old.donor != donor
+            if holder != donor || isMerged, draft.recipient != old.recipient { draft.addressee = donor }
             if correction.certifiesImport { draft.mayBeCertifiedElsewhere = false }
             for (index, line) in old.lines.enumerated() {
                 draft.lines[index].cause = events[line.event]?.details.name ?? line.cause
@@ -152,7 +153,7 @@ extension Receipts {
                 throw DomainError(.conflict, "no-delivery-address", "The donor has no e-mail address.")
             }
             try await notifications.quotas.reserveMail(for: user, otherwise: "Download the PDF instead.", in: txn)
-            try await txn.schedule(ReceiptMail(.copy, of: receipt, by: user))
+            try await txn.schedule(ReceiptMail(.copy, number, of: id, by: user))
             try await services.recordActivity(.receiptResent, by: user, for: id, in: txn)
             return answer(receipt)
         }
@@ -176,6 +177,7 @@ extension Receipts {
             try await services.requireOwner(of: id, Actor(user: user, roles: []), txn)
             guard hasRegister else { throw DomainError.upgradeNotFinished }
             if new.values[.bankDetails] != nil, txn.level < .invoices { throw DomainError.upgradeNotFinished }
+            if new.values[.invoiceNote] != nil, txn.level < .invoiceDetails { throw DomainError.upgradeNotFinished }
             if new.exemptionDate != nil, txn.level < .signatures { throw DomainError.upgradeNotFinished }
             var (settings, errors) = (new, ValidationErrorCollector())
             if let old = try await txn.receiptSettings(of: id) {

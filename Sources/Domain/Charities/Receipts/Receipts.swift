@@ -75,10 +75,11 @@ package struct Receipts: Sendable {
 
     /// Notes that a receipt is attached to a mail.
     package func markMailed(_ receipt: Receipt) async throws {
-        guard receipt.issuedAt != nil, !receipt.isMailed else { return }
+        guard receipt.issuedAt != nil, receipt.isValid, !receipt.isMailed else { return }
+        let holder = try await database.snapshot().holder(of: receipt)?.mailRecord
         _ = try await database.transact { txn in
             var writer = try await RegisterWriter(of: receipt.organization, in: txn)
-            try await writer.markMailed(receipt.issuedNumber)
+            try await writer.markDelivered(receipt.issuedNumber, by: nil, to: holder)
         }
     }
 

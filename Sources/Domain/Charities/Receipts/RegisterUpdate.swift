@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainDonors
 internal import KVStore
 
 /// What the register should say about one payment, or about one donor's year.
@@ -11,6 +12,8 @@ struct RegisterTarget: Sendable {
     var isWithdrawn = false
     /// Whether the draft is issued even if it has no predecessor.
     var issuesFirst = false
+    /// The present donor of an offline gift.
+    var donor: Donor?
     /// Returns a better version of a document that agrees with its gifts. For a receipt, it counts only if it certifies.
     var renewal: (@Sendable (Receipt) -> Receipt?)?
 
@@ -35,6 +38,8 @@ struct RegisterUpdate: Sendable {
     private let series: ReceiptSeries
     /// For each target, the documents at its keys in the snapshot.
     private let latest: [[Receipt]]
+    /// Those of them that name a donor from whom their gift has been separated.
+    private var misaddressed: Set<ReceiptNumber> = []
 
     private enum Action {
         case keep
@@ -71,6 +76,12 @@ struct RegisterUpdate: Sendable {
         series = try entries[0].map { try Stored($0, at: keys[0].bytes).record } ?? ReceiptSeries()
         latest = targets.map { target in
             target.keys.compactMap { _ in unread.removeFirst() == nil ? nil : found.removeFirst().record }
+        }
+        for (target, documents) in zip(targets, latest) {
+            guard let donor = target.donor, let last = documents.first, last.donor == target.draft?.donor else {
+                continue
+            }
+            if try await snapshot.isMisaddressed(last, for: donor) { misaddressed.insert(last.issuedNumber) }
         }
     }
 
@@ -145,6 +156,12 @@ struct RegisterUpdate: Sendable {
         if found.contains(where: { $0.readAt > readAt }) { return .keep }
         guard let draft = target.draft, !target.isWithdrawn else {
             return found.contains(where: \.isValid) ? .cancel : .keep
+        }
+        if misaddressed.contains(last.issuedNumber) {
+            var next = draft
+            next.mayBeCertifiedElsewhere = last.mayBeCertifiedElsewhere
+            next.applyProfile()
+            return .issue(next)
         }
         if found.count == 1, last.isValid, last.agrees(with: draft) { return renewed(last).map(Action.renew) ?? .keep }
         let next = last.corrected(by: draft)

@@ -1,10 +1,14 @@
 internal import DomainCore
+internal import DomainDonors
 internal import DomainNotifications
 internal import DomainPayments
 internal import KVStore
 
 /// The only writer of an organization's register, for one transaction.
 struct RegisterWriter {
+    /// Bounds the lists of a document's holders and of the predecessors that they hold.
+    private static let maxHoldings = 50
+
     private(set) var series: ReceiptSeries
     private let organization: OrganizationID
     private let txn: Transaction
@@ -22,14 +26,15 @@ struct RegisterWriter {
 
     /// Numbers a draft, and cancels its predecessors.
     ///
-    /// - Parameter notifies: False if the caller delivers the replacement.
+    /// - Parameter notifies: False if nothing on the predecessors was wrong.
     mutating func issue(
         _ draft: Receipt,
         replacing predecessors: [Receipt],
         notifies: Bool = true
     ) async throws -> Receipt {
         var receipt = draft
-        receipt.delivery = nil
+        (receipt.delivery, receipt.heldBy, receipt.heldPredecessors) = (nil, [], [])
+        receipt.isLetter = draft.kind == .statement && tracksHolders
         receipt.issuer = draft.issuer.storable(at: txn.level)
         // An older node would print the same document without it.
         for index in receipt.lines.indices where txn.level < .taxFacts { receipt.lines[index].isGiftAided = false }
@@ -38,7 +43,15 @@ struct RegisterWriter {
             receipt.number = .serial(series.lastNumber)
         }
         (receipt.issuedAt, receipt.replaces, receipt.isMailed) = (now, predecessors.map(\.issuedNumber), false)
-        for old in predecessors { try await cancel(old, readAt: draft.readAt, for: receipt.number, notifies: notifies) }
+        for old in predecessors {
+            // A statement that has only gained gifts waits for the next year end.
+            let isExtended = old.kind == .statement && author == nil && receipt.restates(old)
+            let cancelled =
+                try await cancel(old, readAt: draft.readAt, for: receipt, notifies: notifies && !isExtended)
+            guard tracksHolders, !notifies || old.kind == .statement || old.hasSameHolder(as: receipt) else { continue }
+            let own = cancelled.isDelivered && !cancelled.isRecalled ? [old.issuedNumber] : []
+            receipt.heldPredecessors = (receipt.heldPredecessors + old.heldPredecessors + own).suffix(Self.maxHoldings)
+        }
         try await save(receipt, replacing: nil)
         return receipt
     }
@@ -47,34 +60,80 @@ struct RegisterWriter {
     mutating func cancel(
         _ old: Receipt,
         readAt: UInt64,
-        for replacement: ReceiptNumber? = nil,
+        for replacement: Receipt? = nil,
         notifies: Bool = true
     ) async throws -> Receipt {
         var receipt = old
-        (receipt.cancelledAt, receipt.replacedBy, receipt.readAt) = (old.cancelledAt ?? now, replacement, readAt)
+        (receipt.cancelledAt, receipt.replacedBy, receipt.readAt) = (
+            old.cancelledAt ?? now, replacement?.number, readAt
+        )
+        // A void gift can count again, and so does the rest of a sale once its refund is paid. A sale that is paid
+        // again has a mail of its own.
+        let isRestored = replacement?.lines.first.map {
+            old.kind == .offlineGift || old.kind == .tickets && $0.returned > 0 && $0.net > 0
+        }
+        let isNews = old.isValid || isRestored == true
+        if isNews { receipt.isRecalled = false }
         try await save(receipt, replacing: old)
-        // Online donors get every receipt. The mail about a refund suffices unless they may have claimed the gift.
-        let mustKnow =
-            old.isMailed || old.payer != nil && (author != nil || old.printedForm != nil)
-            || old.delivery != nil && old.printedForm != nil
-        if old.isValid, mustKnow, notifies { try await txn.schedule(ReceiptMail(.cancellation, of: old, by: author)) }
+        if old.isValid, old.mayBeOutdated { unlist(old.issuedNumber) }
+        guard isNews, notifies else { return receipt }
+        for number in old.heldPredecessors + (needsNotice(old) ? [old.issuedNumber] : []) { try await recall(number) }
         return receipt
     }
 
-    mutating func markMailed(_ number: ReceiptNumber) async throws {
-        guard let old = try await txn.receipt(number, of: organization), !old.isMailed else { return }
-        var receipt = old
-        receipt.isMailed = true
-        try await save(receipt, replacing: old)
+    private func needsNotice(_ document: Receipt) -> Bool {
+        if document.isDelivered { return true }
+        // Staff hand over the receipt of a buyer without an address, which leaves no record.
+        guard document.payer != nil else { return document.kind == .tickets && document.printedForm != nil }
+        // Payers get every receipt. The mail about an online refund suffices unless they may have claimed the gift.
+        return author != nil || document.printedForm != nil || document.lines[0].isOffline
     }
 
-    fileprivate mutating func markDelivered(_ number: ReceiptNumber, by delivery: Receipt.Delivery) async throws {
-        guard let old = try await txn.receipt(number, of: organization), old.isValid, old.delivery != delivery else {
-            return
-        }
+    // MARK: Holders
+
+    /// Notes that a document is on its way. If it was cancelled meanwhile, its new holder is notified.
+    ///
+    /// - Parameters:
+    ///   - delivery: Nil for a mail of its own, outside a year end.
+    ///   - holder: The record whose address it goes to. Nil for tickets.
+    mutating func markDelivered(
+        _ number: ReceiptNumber,
+        by delivery: Receipt.Delivery?,
+        to holder: DonorID?
+    ) async throws {
+        guard let old = try await txn.receipt(number, of: organization) else { return }
         var receipt = old
-        receipt.delivery = delivery
+        if let delivery { receipt.delivery = delivery } else { receipt.isMailed = true }
+        if tracksHolders, let holder, !old.heldBy.contains(holder) {
+            receipt.heldBy = old.heldBy.suffix(Self.maxHoldings - 1) + [holder]
+        }
+        // A predecessor needs no letter of its own if this document cites it, and reaches all of its holders.
+        for predecessor in old.heldPredecessors where old.replaces.contains(predecessor) {
+            let holders = try await txn.receipt(predecessor, of: organization)?.heldBy ?? []
+            if holders.allSatisfy({ $0 == holder }) { unlist(predecessor) }
+        }
+        receipt.heldPredecessors = []
+        if receipt != old { try await save(receipt, replacing: old) }
+        if !old.isValid, !old.isDelivered { try await recall(number) }
+    }
+
+    /// - Parameter old: As this transaction has read it.
+    mutating func markRecalled(_ old: Receipt) async throws {
+        guard tracksHolders else { return }
+        var receipt = old
+        receipt.isRecalled = true
         try await save(receipt, replacing: old)
+        unlist(old.issuedNumber)
+    }
+
+    private var tracksHolders: Bool { txn.level >= .documentCorrections }
+
+    private func recall(_ number: ReceiptNumber) async throws {
+        try await txn.schedule(ReceiptMail(.cancellation, number, of: organization, by: author))
+    }
+
+    private func unlist(_ number: ReceiptNumber) {
+        if tracksHolders { txn.delete(PendingCorrection.key(.receipt(number), of: organization)) }
     }
 
     private mutating func save(_ receipt: Receipt, replacing old: Receipt?) async throws {
@@ -86,10 +145,15 @@ struct RegisterWriter {
 }
 
 extension Transaction {
-    func markDelivered(_ numbers: [ReceiptNumber], of id: OrganizationID, by delivery: Receipt.Delivery) async throws {
+    func markDelivered(
+        _ numbers: [ReceiptNumber],
+        of id: OrganizationID,
+        by delivery: Receipt.Delivery,
+        to holder: DonorID?
+    ) async throws {
         if numbers.isEmpty { return }
         expect(numbers.map { ReceiptKeys.receipt($0, of: id) })
         var writer = try await RegisterWriter(of: id, in: self)
-        for number in numbers { try await writer.markDelivered(number, by: delivery) }
+        for number in numbers { try await writer.markDelivered(number, by: delivery, to: holder) }
     }
 }

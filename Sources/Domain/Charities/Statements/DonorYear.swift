@@ -74,7 +74,12 @@ struct DonorYear {
             target.renewal = { issued in
                 // Earlier releases issued official receipts without a signature.
                 let isComplete = issued.servesForTax && issued.obstacle != .signature
-                return isComplete ? nil : drafter.renewed(issued, to: issued.recipient.completed(by: known))
+                if isComplete { return nil }
+                var draft = drafter.renewed(issued, to: issued.recipient.completed(by: known))
+                if draft.kind == .offlineGift, draft.recipient != issued.recipient {
+                    draft.addressee = plain.draft?.addressee
+                }
+                return draft
             }
             return target
         }

@@ -3,8 +3,8 @@ internal import DomainDonors
 internal import KVStore
 
 extension Snapshot {
-    /// Returns the cancellations of the donors' statements that list a gift which has changed or gone. The next request
-    /// or mailing issues the replacement.
+    /// Returns the cancellations of the donors' statements that list a gift which has changed or gone. The notice to
+    /// their holders, or else the next request, issues the replacement.
     func wrongStatements(of donors: [DonorID], _ id: OrganizationID) async throws -> [RegisterTarget] {
         if donors.isEmpty { return [] }
         var (targets, seen): ([RegisterTarget], Set<DonorID>) = ([], [])

@@ -79,7 +79,9 @@ struct StatementMailer {
         }
         return { txn in
             try await send(txn)
-            if txn.level >= .yearEnd { try await txn.markDelivered(numbers, of: organization, by: .mail) }
+            if txn.level >= .yearEnd {
+                try await txn.markDelivered(numbers, of: organization, by: .mail, to: donor.mailRecord)
+            }
         }
     }
 

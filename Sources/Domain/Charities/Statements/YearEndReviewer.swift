@@ -97,6 +97,8 @@ struct YearEndReviewer {
 
     private func holds(_ donor: Donor, _ document: Receipt, lastMail: MailStatus?) -> Bool {
         guard let issuedAt = document.issuedAt else { return false }
+        // It may have gone to a record that has been separated since.
+        if !document.heldBy.isEmpty, !document.heldBy.contains(where: donor.includes) { return false }
         if document.delivery == .post { return true }
         if let lastMail, lastMail.fate.isFailure, lastMail.changedAt >= issuedAt { return false }
         if document.delivery == .mail || document.isMailed { return true }

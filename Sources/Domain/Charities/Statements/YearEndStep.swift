@@ -198,8 +198,11 @@ struct YearEndStep: Job {
         if state.cursor == nil { state.phase = .finished }
         let (posted, id, list) = (rows, state.organization, state.list)
         return { txn in
-            try await txn.markDelivered(posted.flatMap(\.letter), of: id, by: .post)
-            for row in posted { txn.put(row, at: list.appending(row.donor)) }
+            txn.expect(posted.flatMap(\.letter).map { ReceiptKeys.receipt($0, of: id) })
+            for row in posted {
+                try await txn.markDelivered(row.letter, of: id, by: .post, to: row.donor)
+                txn.put(row, at: list.appending(row.donor))
+            }
         }
     }
 }

@@ -31,7 +31,7 @@ public struct JobKind: Hashable, Sendable {
 /// A stored job and the state of its earlier attempts.
 struct JobRecord: Record, Hashable {
     /// The encoded job.
-    let content: [UInt8]
+    var content: [UInt8]
     /// The number of attempts started.
     var tries: UInt64 = 0
     /// The start time of the first attempt.

@@ -6,6 +6,7 @@ public struct JobHandler: Sendable {
     private(set) var work: Work
     private(set) var sharesCommits = false
     private(set) var usualReads: (@Sendable (_ content: [UInt8]) -> [DomainKey])?
+    private(set) var giveUp: (@Sendable (_ content: [UInt8], Instant, Transaction) throws -> [UInt8])?
 
     fileprivate var isBatched: Bool { if case .commit(.together) = work { true } else { false } }
 
@@ -120,6 +121,21 @@ public struct JobHandler: Sendable {
     package func reading<J: Job>(_ type: J.Type, _ keys: @escaping @Sendable (J) -> [DomainKey]) -> JobHandler {
         var handler = self
         handler.usualReads = { content in (try? J(encoded: content)).map(keys) ?? [] }
+        return handler
+    }
+
+    /// Returns a commit handler that releases what waits for a job, in the commit that records its last failure.
+    ///
+    /// - Parameter release: Returns the job as an operator may replay it.
+    package func givingUp<J: Job>(
+        _ type: J.Type,
+        _ release: @escaping @Sendable (J, Instant, Transaction) throws -> J
+    ) -> JobHandler {
+        var handler = self
+        handler.giveUp = { content, now, txn in
+            guard let job = try? J(encoded: content) else { return content }
+            return try release(job, now, txn).encoded
+        }
         return handler
     }
 

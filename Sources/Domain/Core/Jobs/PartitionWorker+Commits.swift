@@ -230,12 +230,15 @@ extension PartitionWorker {
         record.lastError = String(reason.prefix(500))
         let isDead = record.tries >= Self.maxAttempts
         let next = record
+        let giveUp = handlers[job.place.kind]?.giveUp
         do {
             _ = try await services.database.transact { txn in
                 txn.check(job.key.bytes, .hasVersion(job.version))
                 txn.delete(job.key)
                 if isDead {
-                    try await markDead(job, next, now, in: txn)
+                    var dead = next
+                    dead.content = try giveUp?(next.content, now, txn) ?? next.content
+                    try await markDead(job, dead, now, in: txn)
                 } else {
                     let delay = Backoff.delay(after: Int(next.tries), first: .seconds(1), of: job.place)
                     try txn.insert(next, at: job.place.key(due: now.advanced(by: delay), at: job.home))

@@ -83,6 +83,7 @@ package struct ReceivedGift: Sendable {
     package var donation: DonationID? { namedDonation?.id }
     package var payment: PaymentID? { namedDonation?.payment }
     package var payer: UserID? { namedDonation?.donor }
+    package var guestName: String? { namedDonation?.guest?.name }
     package var recurringGift: RecurringGiftID? { namedDonation?.recurringGift }
 
     /// Its share of what the donor added for the card fee.

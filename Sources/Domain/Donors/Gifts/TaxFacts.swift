@@ -1,13 +1,18 @@
 package import DomainCore
 package import DomainDonations
 package import DomainTickets
+package import KVStore
+
+extension FeatureLevel {
+    package static let postmarks: FeatureLevel = 6
+}
 
 /// What tax documents may state about a payment besides its amount. Every way to pay yields them:
 ///
 /// | payment        | payer                                | terms              | day                  |
 /// | -------------- | ------------------------------------ | ------------------ | -------------------- |
 /// | online gift    | its `TaxDetails`, or else their name | plain              | that of the charge   |
-/// | offline gift   | its donor's record                   | its own            | that of its arrival  |
+/// | offline gift   | its donor's record                   | its own            | postmark, or arrival |
 /// | tickets        | its `BillingDetails`, or the buyer   | its ticket types'  | that of the last sum |
 ///
 /// The language belongs to the payer, who may change it: see `Snapshot.language(of:in:)`.
@@ -27,24 +32,45 @@ package struct TaxFacts: Hashable, Sendable {
     package let paidOn: CalendarDate
 }
 
-/// How much of a payment is a gift.
+/// How much of a payment is a gift, and from when.
 package struct TaxTerms: Record, Hashable {
     package static let plain = TaxTerms()
     package static let benefitCharacters = 200
+    package static let maxDaysInPost = 31
 
     /// The goods or services that the payer received in return, and their value in minor units.
     package var benefit: String?
     package var valueReceived: Int64
     /// False if no part may be certified, as for a grant from a donor-advised fund.
     package var isDeductible: Bool
+    /// The day on which it was mailed. Documents have this day, and the books that of its arrival.
+    package var postmarkedOn: CalendarDate?
     package var unknownFields = UnknownFields()
 
+    /// Whether all of the payment is a gift.
     package var isPlain: Bool { benefit == nil && valueReceived == 0 && isDeductible }
 
     package init(benefit: String? = nil, valueReceived: Int64 = 0, isDeductible: Bool = true) {
         self.benefit = benefit
         self.valueReceived = valueReceived
         self.isDeductible = isDeductible
+    }
+
+    /// Returns the day that counts for taxes. A postmark no longer does if a correction has moved the arrival away.
+    package func day(ofGiftReceivedOn arrival: CalendarDate) -> CalendarDate {
+        guard let postmarkedOn, postmarkedOn.year >= 1970 else { return arrival }
+        return (0...Self.maxDaysInPost).contains(arrival.daysSince1970 - postmarkedOn.daysSince1970)
+            ? postmarkedOn : arrival
+    }
+
+    /// - Throws: `invalid`, `upgrade-not-finished`.
+    func checkPostmark(receivedOn arrival: CalendarDate, at level: FeatureLevel) throws {
+        guard let postmarkedOn else { return }
+        guard level >= .postmarks else { throw DomainError.upgradeNotFinished }
+        guard day(ofGiftReceivedOn: arrival) == postmarkedOn else {
+            let rule = "must be the day of arrival, \(arrival), or one of the \(Self.maxDaysInPost) days before it"
+            throw DomainError.invalid("/postmarkedOn", "out-of-range", rule)
+        }
     }
 
     /// The value may exceed the amount: a lot can go for less than it is worth.
@@ -63,12 +89,14 @@ package struct TaxTerms: Record, Hashable {
         benefit = try reader.text(ifPresent: 1)
         valueReceived = try reader.signed(2)
         isDeductible = try reader.flag(3)
+        postmarkedOn = try reader.text(ifPresent: 4).flatMap { CalendarDate($0) }
     }
 
     package func write(to writer: inout RecordWriter) {
         writer.text(1, benefit)
         writer.signed(2, valueReceived)
         writer.flag(3, isDeductible)
+        writer.text(4, postmarkedOn?.description)
     }
 }
 
@@ -96,7 +124,8 @@ extension ReceivedGift {
 
     private func taxFacts(of known: TaxFacts.Payer) -> TaxFacts {
         let payer = stated.map { TaxFacts.Payer(name: $0.name, address: $0.address, isCompany: $0.company != nil) }
-        return TaxFacts(payer: payer ?? known, terms: terms, declaration: declaration, paidOn: date)
+        let day = terms.day(ofGiftReceivedOn: date)
+        return TaxFacts(payer: payer ?? known, terms: terms, declaration: declaration, paidOn: day)
     }
 }
 

@@ -147,7 +147,7 @@ package struct OfflineGift: Record, Hashable {
         writer.flag(15, showsName ? true : nil)
         writer.flag(16, isSummed ? true : nil)
         writer.text(17, historyBefore?.description)
-        writer.record(20, terms.isPlain ? nil : terms)
+        writer.record(20, terms == .plain ? nil : terms)
         writer.flag(21, certifiedElsewhere)
         writer.text(30, isVoid ? bouncedOn?.description : nil)
         writer.flag(31, isCorrected ? true : nil)

@@ -42,7 +42,7 @@ package struct DonorRecord: Record, Hashable {
     /// In a root, all other records of its tree.
     var members: [DonorID] = []
     /// Records that staff have said are other people.
-    var distinctFrom: [DonorID] = []
+    package internal(set) var distinctFrom: [DonorID] = []
     /// Whether it is also stored as a ``DonorContact``, which its next change deletes.
     var hasContactRow = false
     package var unknownFields = UnknownFields()

@@ -40,7 +40,7 @@ struct GiftsReceived: Job {
     let organization: OrganizationID
     /// Unique.
     let revision: UInt64
-    let changes: [Change]
+    private(set) var changes: [Change]
     var subject: UInt64 { organization.rawValue }
     var unknownFields = UnknownFields()
 
@@ -49,7 +49,7 @@ struct GiftsReceived: Job {
         let donor: UserID
         let isSettlement: Bool
         /// The mail that waits for the receipt's number. Of a donation to several organizations, one job has it.
-        let mail: DeliveryID?
+        var mail: DeliveryID?
         var unknownFields = UnknownFields()
 
         init(_ change: DonationChange, mail: DeliveryID?) {
@@ -140,6 +140,14 @@ struct GiftsReceived: Job {
             }
         }
         .sharingCommits()
+        .givingUp(Self.self) { job, now, txn in
+            // Each mail then numbers its own receipt, and a replay must not release it again.
+            var rest = job
+            for index in rest.changes.indices {
+                if let mail = rest.changes[index].mail.take() { try txn.releaseMail(mail, due: now) }
+            }
+            return rest
+        }
     }
 
     /// Fills the cache for all organizations at once, because they are then planned one after the other.

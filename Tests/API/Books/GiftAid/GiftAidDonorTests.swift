@@ -10,15 +10,54 @@ import Testing
 @testable import APITestSupport
 
 @Suite struct GiftAidDonorTests {
+    private static let bertaByCheque = #"{"name": "Mrs B. Lee-Roy"}"#
+
+    @Test func aMergedSpousesGiftWaitsForTheirOwnDeclaration() async throws {
+        try await GiftAidScene.run { scene, world in
+            let ann = try await scene.cheque(100, from: #"{"name": "Ann Lee-Roy"}"#).donor
+            let tom = try await scene.cheque(700, from: #"{"name": "Tom Lee-Roy"}"#).donor
+            try await scene.declare(ann, "Ann")
+            try await scene.regroup("merge", ann, tom)
+            expect(try await scene.claim() == ["Ann 100"])
+            expect(try await world.get(scene.uri + "/next-claim").json["held"][0]["doubt"].string == "couple")
+            try await scene.declare(tom, "Tom")
+            expect(try await scene.pending() == ["Tom 700"])
+        }
+    }
+
+    @Test func aClaimBelowItsAdjustmentsIsRepaid() async throws {
+        try await GiftAidScene.run { scene, world in
+            let (gift, grace) = try await scene.cheque(120_00)
+            try await scene.declare(grace)
+            try await scene.claim()
+            try await scene.post("/offline-gifts/\(gift)/void", "")
+            try await scene.cheque(20_00)
+            try await scene.claim()
+            let (browser, path) = (
+                try await world.browser(world.owner), "/organizations/\(world.organization)/gift-aid/claims/2"
+            )
+            try await browser.open(path).text.expect(has: "£25.00 to repay", "Record your repayment")
+            try await browser.send(browser.open(path + "/payment").form(), [:]).text.expect(has: "You repaid £25.00")
+            let accounts = try await world.get(world.uri + "/books?from=2026-01-01&to=2026-12-31").json["accounts"]
+                .array
+            let bank = try #require(accounts?.first { $0["account"].string == "bank" })
+            #expect(bank["closing"].int == -25_00)
+            expect(
+                try await world.put("/gift-aid/claims/1/payment", #"{"date": "2026-06-10", "amount": -1}"#).status
+                    == 422
+            )
+        }
+    }
+
     @Test func aMergeExtendsADeclarationAndItsUndoingIsRepaid() async throws {
         try await GiftAidScene.run { scene, _ in
             let berta = try await scene.confirmedUser()
             try await scene.give(100, as: berta, scene.declaring("all"))
-            let grace = try await scene.cheque(700).donor
+            let twin = try await scene.cheque(700, from: Self.bertaByCheque).donor
             expect(try await scene.claim() == ["Berta 100"])
-            try await scene.regroup("merge", grace, berta.id)
+            try await scene.regroup("merge", twin, berta.id)
             expect(try await scene.claim() == ["Berta 700"])
-            try await scene.regroup("separate", grace, berta.id)
+            try await scene.regroup("separate", twin, berta.id)
             expect(try await scene.pending() == ["Berta 700 undeclared"])
         }
     }
@@ -90,7 +129,7 @@ import Testing
         try await GiftAidScene.run { scene, world in
             let berta = try await scene.confirmedUser()
             let id = try await scene.give(1_000, as: berta, scene.declaring("all"))
-            try await scene.regroup("merge", berta.id, scene.cheque(700).donor)
+            try await scene.regroup("merge", berta.id, scene.cheque(700, from: Self.bertaByCheque).donor)
             expect(try await scene.claim() == ["Berta 700", "Berta 1000"])
             try await scene.give(200, as: berta)
             let export = try await world.client.send(.get, "/v1/users/\(berta.id)/export").text

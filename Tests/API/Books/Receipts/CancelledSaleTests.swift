@@ -20,7 +20,7 @@ import Testing
             try await scene.post(cancelsEvent ? scene.event + "/cancel" : order + "/refunds", cancelsEvent ? "" : "{}")
             #expect(try await scene.deductions() == ["cancelled 180000"])
             let mails = try await scene.world.mails("receipt-cancelled", to: "vera")
-            #expect(mails.map(\.attachedFiles.count) == (country == "US" ? [1] : []))
+            #expect(mails.map(\.attachedFiles.count) == [1])
             try await scene.world.get(order + "/receipt").pdfText.lowercased().expect(has: "cancelled")
         }
     }

@@ -60,7 +60,9 @@ import Testing
                 try await world.post(world.uri + "/donors/\(berta.id)/separate", #"{"donorId": "\#(grace)"}"#).status
                     < 300
             )
-            expect(try await world.register("statement").last == "R-000005 cancelled 59000")
+            expect(
+                try await world.register("statement").suffix(2) == ["R-000005 replaced 59000", "R-000006 valid 9000"]
+            )
         }
     }
 

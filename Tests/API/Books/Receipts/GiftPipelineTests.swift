@@ -128,6 +128,24 @@ import Testing
         }
     }
 
+    @Test func aDeadJobReleasesItsMailsAndItsReplaySendsNoneAgain() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await Self.give(0..<1, world)
+            try await Self.commit(Self.jobs("donation-settled", world), world)
+            let platform = world.server.platform
+            let worker = PartitionWorker(Home.all, platform.work.workers, isTakingOver: false)
+            while let job = try await Self.jobs("gifts-received", world).first {
+                try #require(await worker.postpone(job, "injected", platform.services.now))
+                world.server.backend.advance(by: .seconds(1))
+            }
+            expect(try await world.attachedTexts("donation-receipt", to: "donor0").count == 1)
+            let dead = try await world.client.send(.get, "/v1/jobs?status=dead").json["items"][0]["id"].string
+            expect(try await world.client.send(.post, "/v1/jobs/\(dead ?? "")/replay").status < 300)
+            expect(try await Self.runJobs(world).failed == 0 && Self.receiptMails(world) == 1)
+            try await Self.expectNumbers(1, world)
+        }
+    }
+
     @Test func jobsFromBeforeAnUpgradeShareBatchesWithNewOnesAndMailOnce() async throws {
         try await CharityWorld.runWithRegister { world in
             world.server.backend.level = 4

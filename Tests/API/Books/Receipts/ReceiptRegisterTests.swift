@@ -313,6 +313,25 @@ import Testing
         }
     }
 
+    @Test func verificationFindsASecondValidReceiptForAPayment() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.choose(country: "US")
+            try await world.recordCheque(100)
+            try await world.runJobs()
+            let database = world.server.platform.services.database
+            let id = try #require(OrganizationID(world.organization))
+            let first = try #require(try await database.snapshot().receipt(.serial(1), of: id))
+            var second = first
+            second.number = .id(first.subject)
+            _ = try await database.transact { try await $0.insert(second) }
+            try await Verification(database).run().breaches.map(\.detail).joined().expect(
+                has: "latest-receipts: wrong entry"
+            )
+            _ = try await database.transact { try await $0.remove(second) }
+            _ = try await database.transact { try await $0.save(first, replacing: nil) }
+        }
+    }
+
     @Test(arguments: ["", "R", "R-", "-1", "R-1-2", "0", "5-0", "x-1", "R-99999999999999999999"])
     func otherTextIsNoNumber(text: String) { #expect(ReceiptNumber(text) == nil) }
 }

@@ -100,6 +100,14 @@ import Testing
             }
             let listed = try await world.get(world.uri + "/gifts?from=\(day)&to=\(day)").json["items"].array
             #expect(listed?.map { $0["amount"].int } == [700])
+            for other in ["2026-12-31", "2027-01-01"] {
+                let accounts = try await world.get(world.uri + "/books?from=\(other)&to=\(other)").json["accounts"]
+                    .array
+                let income = ["gifts", "tickets"].map { name in
+                    accounts?.first { $0["account"].string == name }?["closing"].int ?? 0
+                }
+                #expect(income == (other == day ? [-700, -800] : [0, 0]))
+            }
         }
     }
 

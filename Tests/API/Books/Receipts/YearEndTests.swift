@@ -29,11 +29,16 @@ import Testing
             #expect(try await world.yearEnd("issue") == ["donors": 3])
 
             try await world.refund(300, ofDonation: donation)
+            try await world.attachedTexts("receipt-cancelled", to: "berta").joined().expect(has: "Replaces", "7.00")
+            #expect(try await world.yearEnd("check") == ["donors": 3])
+
+            try await world.recordCheque(50)
             #expect(try await world.yearEnd("check") == ["donors": 3, "toMail": 1])
-            #expect(try await world.lacking() == ["Name of berta: outdated"])
+            #expect(try await world.lacking() == ["Grace Hopper: outdated"])
             #expect(try await world.yearEnd("issue") == ["donors": 3, "mailed": 1])
-            #expect(try await world.mails("yearly-statement", to: "grace").count == 1)
-            try await world.attachedTexts("yearly-statement", to: "berta").joined().expect(has: "Replaces", "7.00")
+            #expect(try await world.mails("yearly-statement", to: "berta").count == 1)
+            #expect(try await world.mails("receipt-cancelled", to: "grace").isEmpty)
+            try await world.attachedTexts("yearly-statement", to: "grace").joined().expect(has: "Replaces", "2.50")
         }
     }
 
@@ -56,6 +61,45 @@ import Testing
             #expect(try await world.mails("receipt-cancelled", to: "berta").isEmpty)
             #expect(try await world.register("donation").count { $0.contains("valid") } == 2)
             #expect(try await world.yearEnd("issue") == ["donors": 2, "letters": 1])
+        }
+    }
+
+    @Test(arguments: [("US", 1), ("CA", 13)])
+    func aMonthlyDonorGetsOnePageWhereTheCountryAllowsIt(country: String, pages: Int) async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.choose(country: country)
+            var otto = ""
+            for _ in 1...12 { otto = try await world.recordCheque(30_000, from: Self.otto).donor }
+            _ = try await world.yearEnd("issue")
+            let file = try await world.get(world.uri + "/year-end/letters?year=2025")
+            try file.pdfText.expect(has: "Dear Otto Post,", "R-000001", "R-000012", "3,600.00", "Our own words.")
+            // Only a file of several pages numbers them.
+            let own = try await world.get(world.uri + "/contacts/\(otto)/statement?year=2025&receipts=true").pdfText
+            #expect(max(1, own.ranges(of: "Page ").count) == pages, "\(own)")
+            _ = try await world.yearEnd("confirm-post")
+            #expect(try await world.yearEnd("check") == ["donors": 1])
+        }
+    }
+
+    @Test func aChequeCountsInTheYearOfItsPostmark() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.choose(country: "US")
+            try await world.advance(to: "2026-01-10T12:00:00Z")
+            let browser = try await world.browser(world.owner)
+            let form = try await browser.open("/organizations/\(world.organization)/offline-gifts/new").form()
+            var typed = [
+                "event": world.event, "amount": "300", "method": "cheque", "date": "2026-01-04", "name": "Otto Post",
+            ]
+            typed["postmarkedOn"] = "2026-01-05"
+            let refused = try await browser.send(form, typed)
+            refused.text.expect(has: "31 days before")
+            typed["postmarkedOn"] = "2025-12-30"
+            _ = try await browser.send(refused.form(), typed)
+
+            #expect(try await world.yearEnd("issue") == ["donors": 1, "letters": 1])
+            #expect(try await world.get(world.uri + "/receipts/R-1").json["gifts"][0]["date"].string == "2025-12-30")
+            let totals = try await world.get(world.uri + "/year-end?year=2025").json["totals"][0]
+            #expect([totals["stated"].int, totals["booked"].int] == [30_000, 0])
         }
     }
 
@@ -218,36 +262,5 @@ import Testing
             world.server.backend.level = .newest
             #expect(try await world.yearEnd("issue") == ["donors": 1])
         }
-    }
-}
-
-extension CharityWorld {
-    /// Runs a task for 2025, and returns the counts that are not zero.
-    fileprivate func yearEnd(_ task: String) async throws -> [String: Int] {
-        try await runJobs()
-        let revision = try await get(uri + "/year-end?year=2025").json["revision"].int ?? 0
-        let started = try await post(
-            uri + "/year-end",
-            #"{"year": 2025, "task": "\#(task)", "revision": \#(revision)}"#
-        )
-        try #require(started.status == 202, "\(started.text)")
-        for _ in 0..<2 { try await runJobs(after: .seconds(2)) }
-        let state = try await get(uri + "/year-end?year=2025").json
-        try #require(state["status"].string == "finished" && state["reviewed"].int == state["donors"].int)
-        let counts = YearEnd.Count.allCases.filter { $0 != .reviewed }.map { ($0.name, Int(state[$0.name].int ?? -1)) }
-        return Dictionary(uniqueKeysWithValues: counts.filter { $0.1 != 0 })
-    }
-
-    fileprivate func lacking() async throws -> [String]? {
-        try await get(uri + "/year-end/donors?year=2025").json["items"].array?.map {
-            "\($0["name"].string ?? ""): \($0["statement"].string ?? "")"
-        }
-    }
-
-    fileprivate func letters() async throws -> String { try await get(uri + "/year-end/letters?year=2025").pdfText }
-
-    fileprivate func correct(_ donor: String, _ body: String) async throws {
-        try await runJobs()
-        try #require(try await client.send(.patch, uri + "/donors/\(donor)", as: owner, body: body).status == 200)
     }
 }

@@ -10,13 +10,17 @@ extension RouteAccess.Part {
         "POST receipts/:number/replace", "POST receipts/:number/resend", "GET gifts/:gift/receipt",
         "GET receipt-settings", "PUT receipt-settings", "GET ticket-invoices", "GET ticket-invoices/:number/paper",
         "GET receipt-signature", "PUT receipt-signature", "DELETE receipt-signature",
+        "GET document-corrections", "POST document-corrections/:number/send", "POST document-corrections/:number/done",
     ].map { ($0.replacing(" ", with: " /v1/organizations/:id/"), RouteAccess.users(foreign: 403)) }
 
     static let receipts = Self(
         table: Dictionary(
             uniqueKeysWithValues: registerRoutes + [("GET /v1/reservations/:reservation/receipt", .users(foreign: 404))]
         ),
-        bodies: ["POST /v1/organizations/:id/receipts/:number/replace": #"{"name": "B"}"#],
+        bodies: [
+            "POST /v1/organizations/:id/receipts/:number/replace": #"{"name": "B"}"#,
+            "POST /v1/organizations/:id/document-corrections/:number/done": "{}",
+        ],
         loggedReads: ["GET /v1/organizations/:id/receipts.csv"]
     ) { user, client, ids in
         func make(_ uri: String, _ body: String) async throws -> String {
@@ -38,6 +42,7 @@ extension RouteAccess.Part {
         ids["valued-sale"] = sale
         expect(try await client.send(.put, "/v1/reservations/\(sale)/billing", as: user, body: "{}").status == 200)
         ids["ticket-invoices"] = "INV-000001"
+        ids["document-corrections"] = "INV-000001"
 
         // The first request for a receipt issues it. Later ones must write nothing.
         let root = "/v1/organizations/\(ids["organizations"] ?? "")"

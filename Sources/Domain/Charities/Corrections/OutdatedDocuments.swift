@@ -1,0 +1,101 @@
+internal import DomainCore
+internal import DomainDonors
+internal import DomainTickets
+internal import KVStore
+
+/// Lists the wrong documents that earlier releases have left. It cancels nothing, and mails nobody.
+enum OutdatedDocuments {
+    private static let backfill = Backfill("outdated-documents", since: .documentCorrections)
+
+    static let invoiceScan = BackfillScan(backfill, over: SaleInvoice.table) { rows, snapshot, database in
+        guard let start = try await snapshot.get(backfill.stateKey.bytes)?.version else { return }
+        for row in rows {
+            let stored = try Stored<SaleInvoice>(row.entry, at: row.key)
+            // Later cancellations have had their notice.
+            guard stored.version < start,
+                try await wasCancelledSilently(stored.record, snapshot)
+            else { continue }
+            let number = DocumentNumber.invoice(stored.record.number)
+            let key = PendingCorrection.key(number, of: stored.record.organization)
+            _ = try await database.transact { $0.put(PendingCorrection(number: number, status: .outdated), at: key) }
+        }
+    }
+
+    static let receiptScan = BackfillScan(backfill, over: Receipt.table, after: [.donorRecords]) {
+        rows,
+        snapshot,
+        database in
+        let documents = try rows.map { try Stored<Receipt>($0.entry, at: $0.key).record }
+        let cached = snapshot.remembering()
+        for (id, own) in Dictionary(grouping: documents, by: \.organization).sorted(by: { $0.key < $1.key }) {
+            // One round trip fills the cache.
+            _ = try await cached.donors(own.compactMap(\.donor), of: id)
+            for document in own where try await isOutdated(document, cached) { try await list(document, database) }
+        }
+    }
+
+    private static func isOutdated(_ document: Receipt, _ snapshot: Snapshot) async throws -> Bool {
+        guard document.isValid else { return try await wasCancelledSilently(document, snapshot) }
+        guard document.mayBeOutdated else { return false }
+        if document.kind == .offlineGift {
+            guard let donor = try await snapshot.donor(of: document) else { return false }
+            return try await snapshot.isMisaddressed(document, for: donor)
+        }
+        guard let target = try await snapshot.target(for: document) else { return false }
+        return try await RegisterUpdate([target], of: document.organization, snapshot).unchanged == nil
+    }
+
+    /// Earlier releases notified only by mail, and not about the statements of a year end.
+    private static func wasCancelledSilently(_ document: Receipt, _ snapshot: Snapshot) async throws -> Bool {
+        guard document.isDelivered, !document.isRecalled else { return false }
+        let holder = try await snapshot.addressee(of: document)
+        if holder.email != nil, document.isMailed || document.printedForm != nil { return false }
+        guard let replacement = try await snapshot.replacement(of: document, for: holder) else { return true }
+        return !replacement.isDelivered && !replacement.restates(document)
+    }
+
+    /// Earlier releases mailed the replacement after new billing details or a final payment, and no cancelled copy.
+    private static func wasCancelledSilently(_ invoice: SaleInvoice, _ snapshot: Snapshot) async throws -> Bool {
+        guard let number = invoice.replacedBy else { return invoice.cancelledAt != nil }
+        guard
+            let next = try await snapshot.record(
+                SaleInvoice.self,
+                at: SaleInvoice.key(number, of: invoice.organization)
+            )?.record
+        else { return false }
+        return next.billing.agrees(with: invoice.billing)
+            && (next.due > invoice.due || invoice.due == 0 && next.total != invoice.total)
+    }
+
+    private static func list(_ document: Receipt, _ database: Database) async throws {
+        let (id, number) = (document.organization, DocumentNumber.receipt(document.issuedNumber))
+        _ = try await database.transact { txn in
+            guard let stored = try await txn.receipt(document.issuedNumber, of: id), stored.isValid == document.isValid,
+                !stored.isRecalled, try await txn.get(PendingCorrection.key(number, of: id).bytes) == nil
+            else { return }
+            txn.put(PendingCorrection(number: number, status: .outdated), at: PendingCorrection.key(number, of: id))
+        }
+    }
+}
+
+extension Receipt {
+    /// Whether it is of a kind that earlier releases could leave valid although it was wrong.
+    var mayBeOutdated: Bool {
+        kind == .offlineGift || kind == .tickets && (lines[0].isOffline || lines[0].returned > 0)
+    }
+}
+
+extension Snapshot {
+    /// Returns what the register should say in place of the receipt of an offline gift or a sale.
+    func target(for receipt: Receipt) async throws -> RegisterTarget? {
+        let id = receipt.organization
+        if receipt.kind == .tickets {
+            guard let sale = try await findReservation(ReservationID(receipt.subject)) else { return nil }
+            return try await registerTargets(for: [sale], at: .documentCorrections).first?.1.first
+        }
+        guard let gift = try await offlineGifts(withIDs: [OfflineGiftID(receipt.subject)], of: id)[0] else {
+            return nil
+        }
+        return try await ReceiptDrafter(of: id, self).targets(of: [gift]).first
+    }
+}

@@ -1,0 +1,103 @@
+package import DomainCore
+package import KVStore
+
+extension FeatureLevel {
+    /// The holders of documents, pending corrections, installments on receipts, and statements as letters.
+    package static let documentCorrections: FeatureLevel = 6
+}
+
+extension Table {
+    fileprivate static let documentCorrections = Table.extended(270)
+}
+
+/// The printed number of a receipt, a statement or an invoice.
+package enum DocumentNumber: Hashable, Sendable, LosslessStringConvertible {
+    case receipt(ReceiptNumber)
+    case invoice(UInt64)
+
+    package init?(_ text: String) {
+        guard let number = SaleInvoice.number(named: text).map(Self.invoice) ?? ReceiptNumber(text).map(Self.receipt)
+        else { return nil }
+        self = number
+    }
+
+    package var description: String {
+        switch self {
+        case .receipt(let number): number.description
+        case .invoice(let number): SaleInvoice.name(number)
+        }
+    }
+
+    func key(in organization: OrganizationID) -> DomainKey {
+        switch self {
+        case .receipt(let number): ReceiptKeys.receipt(number, of: organization)
+        case .invoice(let number): SaleInvoice.key(number, of: organization)
+        }
+    }
+}
+
+/// A wrong document whose holder does not know yet, and which waits for staff.
+///
+///     a change ──────────────▶ cancelled ──▶ mailed
+///     an upgrade ─▶ outdated ──────┘  └────▶ toPost ──▶ posted
+package struct PendingCorrection: Record, Hashable {
+    /// The raw values are persisted.
+    package enum Status: UInt64, Hashable, Sendable, CaseIterable {
+        /// An earlier release has left it. Nothing is cancelled or mailed until staff ask for that.
+        case outdated = 1
+        /// It is cancelled, and its holder cannot be mailed.
+        case toPost = 2
+
+        package var name: String { self == .toPost ? "to-post" : "outdated" }
+    }
+
+    static let table = TableDeclaration(
+        .documentCorrections,
+        "document-corrections",
+        key: "organization │ printed number",
+        value: .record(Self.self),
+        personalData: .none,
+        references: { try $0.record(Self.self).number.key(in: OrganizationID($0.number(at: 0))) }
+    )
+
+    let number: DocumentNumber
+    let status: Status
+    package var unknownFields = UnknownFields()
+
+    static func keys(of organization: OrganizationID) -> DomainKey {
+        Table.documentCorrections.rows(ownedBy: organization)
+    }
+
+    static func key(_ number: DocumentNumber, of organization: OrganizationID) -> DomainKey {
+        keys(of: organization).appending(number.description)
+    }
+}
+
+extension PendingCorrection {
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        guard let found = DocumentNumber(try reader.text(1)) else { throw RecordError("field 1 is not a number") }
+        number = found
+        status = try reader.choice(2)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.text(1, number.description)
+        writer.choice(2, status)
+    }
+}
+
+extension Transaction {
+    /// Does nothing below feature level 6, whose backfill finds such documents.
+    func list(_ number: DocumentNumber, of organization: OrganizationID, as status: PendingCorrection.Status) {
+        guard level >= .documentCorrections else { return }
+        put(PendingCorrection(number: number, status: status), at: PendingCorrection.key(number, of: organization))
+    }
+}
+
+extension Snapshot {
+    package func hasPendingCorrections(_ organization: OrganizationID) async throws -> Bool {
+        let prefix = PendingCorrection.keys(of: organization)
+        return try await !ListCursor(pageSize: 1) { try await self.entries(under: prefix, $0) }.collect(limit: 1).items
+            .isEmpty
+    }
+}

@@ -1,0 +1,129 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import DomainDonations
+internal import DomainDonors
+internal import DomainNotifications
+internal import KVStore
+
+/// A person who has a document, or is to get it.
+///
+/// Documents refer to donor records and store no e-mail address, so that an erasure leaves none behind.
+struct DocumentHolder {
+    /// Nil for a buyer of tickets, and for a deleted donor.
+    var donor: Donor?
+    var email: String?
+}
+
+extension Snapshot {
+    /// Returns the donor that a document's gift belongs to now. Nil for tickets, and if the donor is deleted.
+    func donor(of receipt: Receipt) async throws -> Donor? {
+        if let id = receipt.donor { return try await donor(id, of: receipt.organization) }
+        guard let gift = try await onlineGift(of: receipt) else { return try await holder(of: receipt) }
+        return try await donors(of: [gift], in: receipt.organization)[0]
+    }
+
+    /// Returns the donor that a document was issued to, even if its gift has been moved or separated since.
+    func holder(of receipt: Receipt) async throws -> Donor? {
+        var ids = [receipt.addressee, receipt.donor].compactMap(\.self)
+        if ids.isEmpty, let gift = try await onlineGift(of: receipt),
+            let payer = try await payerRecord(of: gift, in: receipt.organization)
+        {
+            ids = [payer]
+        }
+        if ids.isEmpty { return nil }
+        let found = try await donors(ids, of: receipt.organization).compactMap(\.self)
+        return found.first { $0.name != nil } ?? found.first
+    }
+
+    private func onlineGift(of receipt: Receipt) async throws -> DonorGift? {
+        guard receipt.kind == .donation, let payer = receipt.payer,
+            let stored = try await donation(DonationID(receipt.subject), of: payer)
+        else { return nil }
+        return stored.record.legs.first { $0.transfer.rawValue == receipt.lines[0].gift }.map { .online(stored, $0) }
+    }
+
+    /// Returns the person to whom a copy goes.
+    func addressee(of receipt: Receipt) async throws -> DocumentHolder {
+        if receipt.kind == .tickets, let payer = receipt.payer {
+            return DocumentHolder(email: try await disclose(.acting(payer)).email)
+        }
+        guard let donor = try await holder(of: receipt), try await !isMisaddressed(receipt, for: donor) else {
+            return DocumentHolder()
+        }
+        return DocumentHolder(donor: donor, email: donor.details.email)
+    }
+
+    /// Returns the people to whom a document has gone: at least one.
+    func holders(of receipt: Receipt) async throws -> [DocumentHolder] {
+        var seen: Set<DonorID> = []
+        let found = try await donors(receipt.heldBy, of: receipt.organization).compactMap(\.self)
+            .filter { $0.name != nil && seen.insert($0.id).inserted }
+        if found.isEmpty { return [try await addressee(of: receipt)] }
+        return found.map { DocumentHolder(donor: $0, email: $0.details.email) }
+    }
+
+    /// Returns whether an offline gift's receipt names somebody from whom its donor has been separated.
+    func isMisaddressed(_ receipt: Receipt, for donor: Donor) async throws -> Bool {
+        guard receipt.kind == .offlineGift, donor.name != nil, let name = receipt.recipient.name else { return false }
+        if let addressee = receipt.addressee {
+            if donor.includes(addressee) { return false }
+            return try await self.donor(addressee, of: receipt.organization)?.name != nil
+        }
+        // Earlier releases stored no addressee, so only the name can show it.
+        let others = donor.records.flatMap(\.distinctFrom)
+        if others.isEmpty || donor.records.contains(where: { $0.details.name == name }) { return false }
+        return try await donors(others, of: receipt.organization).contains { $0?.name == name }
+    }
+
+    /// Returns the last of a document's replacements, or the document itself.
+    func latestVersion(of receipt: Receipt) async throws -> Receipt {
+        var latest = receipt
+        while let number = latest.replacedBy, let next = try await self.receipt(number, of: receipt.organization) {
+            latest = next
+        }
+        return latest
+    }
+
+    /// Returns the valid document that has taken a cancelled one's place, unless it belongs to somebody else.
+    func replacement(of receipt: Receipt, for holder: DocumentHolder) async throws -> Receipt? {
+        let latest = try await latestVersion(of: receipt)
+        guard !receipt.isValid, latest.isValid, try await self.holder(of: latest)?.id == holder.donor?.id else {
+            return nil
+        }
+        return holder.donor != nil || receipt.hasSameHolder(as: latest) ? latest : nil
+    }
+
+    func mayMailDocuments(of organization: OrganizationID, _ settings: NotificationSettings) async throws -> Bool {
+        guard settings.hasMail else { return false }
+        return try await !isSuspended(organization)
+    }
+
+    /// Returns the gifts that are on a valid receipt or statement which has been mailed or posted.
+    func giftsOnDeliveredDocuments(among gifts: [OfflineGift], of id: OrganizationID) async throws -> Set<OfflineGiftID>
+    {
+        var keys = gifts.map { ReceiptKeys.latest(ofGift: $0.id.rawValue, of: id) }
+        let yearStart = try await profile(of: id)?.taxYearStart ?? .january
+        var seen: Set<DomainKey> = []
+        for case (let gift, let donor?) in zip(gifts, try await donors(of: gifts.map { .offline($0) }, in: id)) {
+            let year = UInt64(yearStart.year(of: gift.terms.day(ofGiftReceivedOn: gift.date)))
+            keys += donor.records.map { ReceiptKeys.statements(ofDonor: $0.id.rawValue, of: id).appending(year) }
+                .filter { seen.insert($0).inserted }
+        }
+        let references: [ReceiptReference?] = try await optionalRecords(at: keys)
+        let documents: [Stored<Receipt>] =
+            try await records(at: references.compactMap(\.self).map { ReceiptKeys.receipt($0.number, of: id) })
+        let held = documents.map(\.record).filter { $0.isValid && ($0.isDelivered || !$0.heldPredecessors.isEmpty) }
+        return Set(held.flatMap(\.lines).map { OfflineGiftID($0.gift) }).intersection(gifts.map(\.id))
+    }
+}
+
+extension Receipt {
+    func hasSameHolder(as other: Receipt) -> Bool { (donor, addressee) == (other.donor, other.addressee) }
+}
+
+extension Donor {
+    /// The record that provides the e-mail address.
+    var mailRecord: DonorID? { records.first { $0.details.email != nil }?.id }
+
+    func includes(_ record: DonorID) -> Bool { records.contains { $0.id == record } }
+}

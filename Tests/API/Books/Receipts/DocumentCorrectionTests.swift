@@ -1,0 +1,332 @@
+import Domain
+import HTTPTypes
+import KVStore
+import ModelStore
+import Testing
+
+@testable import API
+@testable import APIPlatform
+@testable import APITestSupport
+@testable import DomainCharities
+@testable import DomainCore
+
+/// Whoever holds a document that becomes wrong is mailed, or listed for the post.
+@Suite struct DocumentCorrectionTests {
+    private static let otto = #"{"name": "Otto Post", "address": "9 Lane\nUlm"}"#
+    private static let ben = #"{"name": "Ben Birch", "email": "ben@example.org"}"#
+    private static let table = PaymentPath.Payment(claim: .valueReceived, amount: 2_400_00)
+    private static let byInvoice = #""payment": "invoice", "email": "vera@example.org""#
+
+    @Test func aDonorsOnlyChequeBouncesAfterTheYearEnd() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.choose(country: "US")
+            let gifts = [
+                try await world.recordCheque(200).gift, try await world.recordCheque(300, from: Self.otto).gift,
+            ]
+            try await world.deliverYear()
+            for gift in gifts { try await world.create(world.uri + "/offline-gifts/\(gift)/void", "") }
+            let mailed = try await world.attachedTexts("receipt-cancelled", to: "grace")
+            #expect(mailed.map { $0.contains("Cancelled on") } == [true, true])
+            #expect(try await world.corrections() == ["Otto Post to-post", "Otto Post to-post"])
+
+            let (browser, home) = (try await world.browser(world.owner), "/organizations/\(world.organization)")
+            for path in ["/receipts", "/statements"] {
+                try await browser.open(home + path).text.expect(has: "Send the corrections")
+            }
+            var page = try await browser.open(home + "/document-corrections")
+            page.text.expect(has: "9 Lane, Ulm", "Print and post", lacks: "Grace")
+            for number in try await world.listedNumbers() {
+                page = try await browser.send(page.form(), ["lastPrinted": number])
+            }
+            page.text.expect(has: "Nothing is waiting")
+        }
+    }
+
+    @Test func aLetterHasTheLatestReplacementWhichThenCountsAsDelivered() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let gift = try await world.recordCheque(300, from: Self.otto).gift
+            try await world.deliverYear()
+            let uri = world.uri + "/document-corrections"
+            var printed: [String] = []
+            for _ in 1...2 {
+                try await world.refundCheque(gift)
+                #expect(try await world.listedNumbers() == ["R-000002"])
+                printed.append(try #require(try await world.get(uri).json["items"][0]["replacement"].string))
+            }
+            for (number, status) in zip(printed + ["x"], [409, 204, 422]) {
+                #expect(try await world.post(uri + "/R-2/done", #"{"lastPrinted": "\#(number)"}"#).status == status)
+            }
+            #expect(try await world.yearEnd("check") == ["donors": 1])
+            try await world.refundCheque(gift)
+            #expect(try await world.listedNumbers() == [printed[1]])
+            try await world.deliverYear()
+            #expect(try await world.listedNumbers() == [])
+        }
+    }
+
+    @Test func aStatementThatWasOnlyExtendedIsRecalledWhenItBecomesWrong() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let (gift, grace) = try await world.recordCheque(200)
+            try await world.deliverYear()
+            try await world.recordCheque(1_000)
+            try await world.get(world.uri + "/contacts/\(grace)/statement?year=2025").pdfText.expect(has: "12.00")
+            #expect(try await world.mails("receipt-cancelled", to: "grace").isEmpty)
+            try await world.refundCheque(gift)
+            let mailed = try await world.attachedTexts("receipt-cancelled", to: "grace")
+            try #require(mailed.count == 2)
+            mailed[0].expect(has: "Cancelled on", "Number R-000002")
+            mailed[1].expect(has: "11.50", lacks: "Cancelled on")
+        }
+    }
+
+    @Test func aLetterThatIsCancelledBetweenPrintingAndPostingIsListed() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let gift = try await world.recordCheque(300, from: Self.otto).gift
+            _ = try await world.yearEnd("issue")
+            try await world.refundCheque(gift)
+            _ = try await world.yearEnd("confirm-post")
+            #expect(try await world.listedNumbers() == ["R-000002"])
+        }
+    }
+
+    @Test func aReceiptFollowsACorrectedDayAndABounceThatIsTakenBack() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let uri = world.uri + "/offline-payments/" + (try await world.recordCheque(200, mailed: true).gift)
+            try await world.runJobs()
+            for (step, body, text) in [
+                ("/correct", #"{"date": "2024-12-30"}"#, "30 December 2024"),
+                ("/bounce", #"{"date": "2025-03-05"}"#, "Cancelled on"),
+                ("/correct", #"{"status": "received"}"#, "Number R-000003"),
+            ] {
+                try await world.create(uri + step, body)
+                try #require(try await world.attachedTexts("receipt-cancelled", to: "grace").last).expect(has: text)
+            }
+        }
+    }
+
+    @Test func aDeletedDonorIsListedAndNotMailed() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let (gift, grace) = try await world.recordCheque(200, mailed: true)
+            try await world.runJobs()
+            #expect(
+                try await world.client.send(.delete, world.uri + "/contacts/\(grace)", as: world.owner).status == 204
+            )
+            try await world.refundCheque(gift)
+            #expect(try await world.corrections() == ["Grace Hopper to-post"])
+            #expect(try await world.mails("receipt-cancelled", to: "grace").isEmpty)
+        }
+    }
+
+    @Test func undoingAMergeReplacesAReceiptInTheOtherName() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let separate = try await Self.recordWhileMerged(world)
+            try await separate()
+            #expect(try await world.register() == ["R-000001 replaced 700", "R-000002 valid 700"])
+            try await world.attachedTexts("receipt-cancelled", to: "grace").joined().expect(has: "Grace", lacks: "Ben")
+            try await world.deliverYear()
+            try await world.attachedTexts("yearly-statement", to: "ben").joined().expect(
+                has: "R-000002",
+                lacks: "Grace"
+            )
+        }
+    }
+
+    /// Mails a receipt for Ben's cheque while he is merged into Grace, and returns the step that separates them.
+    private static func recordWhileMerged(_ world: CharityWorld) async throws -> () async throws -> Void {
+        try await world.choose(country: "US")
+        let grace = try await world.create(world.uri + "/contacts", CharityWorld.grace)
+        let other = #"{"donorId": "\#(try await world.create(world.uri + "/contacts", ben))"}"#
+        try #require(try await world.post(world.uri + "/donors/\(grace)/merge", other).status < 300)
+        try await world.recordCheque(700, from: ben, mailed: true)
+        try await world.runJobs()
+        return { try #require(try await world.post(world.uri + "/donors/\(grace)/separate", other).status < 300) }
+    }
+
+    // MARK: Sales
+
+    @Test(arguments: [false, true]) func theHolderOfACancelledInvoiceIsNotified(hasEmail: Bool) async throws {
+        try await PaymentScene.run(in: "US") { scene in
+            let order = try await scene.order(Self.table, hasEmail ? Self.byInvoice : #""payment": "invoice""#)
+            try await scene.post(order + "/refunds", "{}")
+            let mailed = try await scene.world.attachedTexts("invoice-cancelled", to: "vera")
+            #expect(mailed.map { $0.contains("Cancelled on") } == (hasEmail ? [true] : []))
+            #expect(try await scene.world.listedNumbers() == (hasEmail ? [] : ["INV-000001"]))
+        }
+    }
+
+    @Test func aBuyerGetsTheReceiptForTheRestOnceASeatIsRefunded() async throws {
+        try await PaymentScene.run(in: "US") { scene in
+            let world = scene.world
+            let seats = #""payment": "transfer", "date": "2026-06-01", "email": "vera@example.org", "quantity": 2"#
+            let order = try await scene.order(Self.table, seats)
+            try await world.runJobs()
+            let ticket = try #require(try await world.get(order).json["tickets"][0]["id"].string)
+            try await scene.post(order + "/refunds", #"{"ticketIds": ["\#(ticket)"]}"#)
+            #expect(try await world.attachedTexts("receipt-cancelled", to: "vera").count == 1)
+            #expect(try await world.attachedTexts("invoice-cancelled", to: "vera").count == 2)
+            let payment = order.replacing("/v1/reservations", with: world.uri + "/offline-payments")
+            try await scene.post(payment + "/refunds", #"{"amount": 240000, "date": "2026-06-02"}"#)
+            try #require(try await world.attachedTexts("receipt-cancelled", to: "vera").last)
+                .expect(has: "Deductible part 1,800.00", lacks: "Cancelled on")
+        }
+    }
+
+    @Test func anInvoiceHasItsDateOfSupplyUnitPricesAndNote() async throws {
+        try await PaymentScene.run(in: "FR") { scene in
+            let world = scene.world
+            let (browser, home) = (try await world.browser(world.owner), "/organizations/\(world.organization)")
+            try await browser.open(home + "/ticket-invoices").text.expect(has: "must say why it has no VAT")
+            try await world.edit(scene.event, #"{"startsAt": "2026-11-08T01:00:00Z", "timeZone": "America/New_York"}"#)
+            let settings =
+                #"{"country": "FR", "signatory": "A", "purpose": "B", "category": "C", "invoiceNote": "Sans TVA"}"#
+            #expect(try await world.put("/receipt-settings", settings).status == 200)
+            let order = try await scene.order(.init(claim: .company, amount: 80_00), Self.byInvoice)
+            try await world.get(order + "/invoice").pdfText.expect(
+                has: "Date of service",
+                "Unit price",
+                "Sans TVA",
+                "40 €"
+            )
+            #expect(
+                try await world.get(world.uri + "/ticket-invoices").json["items"][0]["suppliedOn"].string
+                    == "2026-11-07"
+            )
+            let form = try await browser.open(order.dropFirst(3) + "/invoice").form()
+            #expect(try await browser.send(form, ["address": ""]).status == 422)
+        }
+    }
+
+    // MARK: Earlier releases
+
+    @Test(arguments: ["2025-12-15", "2026-01-02"]) func aReceiptThatHidesAnotherYearsPaymentIsListed(
+        day: String
+    ) async throws {
+        try await PaymentScene.run(in: "US") { scene in
+            let world = scene.world
+            world.server.backend.level = 5
+            let order = try await scene.order(Self.table, Self.byInvoice)
+            for (date, amount) in [(day, 2_000_00), ("2026-01-20", 400_00)] {
+                try await scene.post(
+                    order + "/offline-payment",
+                    #"{"method": "cheque", "date": "\#(date)", "amount": \#(amount)}"#
+                )
+            }
+            let issued = try await world.get(order + "/receipt").bytes
+            try await world.upgrade()
+            guard day < "2026" else {
+                #expect(try await world.corrections() == [])
+                #expect(try await world.get(order + "/receipt").bytes == issued)
+                return
+            }
+            try await world.sendCorrections()
+            try await world.attachedTexts("receipt-cancelled", to: "vera").joined().expect(
+                has: "2025",
+                "2,000.00",
+                "Replaces"
+            )
+            #expect(try await world.corrections() == [])
+        }
+    }
+
+    @Test func aValidReceiptForMoneyThatIsDueBackIsListed() async throws {
+        try await PaymentScene.run(in: "US") { scene in
+            let world = scene.world
+            let order = try await scene.order(
+                Self.table,
+                #""payment": "cheque", "date": "2026-06-01", "email": "vera@example.org""#
+            )
+            try await world.runJobs()
+            try await scene.post(order + "/refunds", "{}")
+            try await world.rewriteRegister { receipt in
+                if !receipt.isValid {
+                    (receipt.cancelledAt, receipt.isRecalled, receipt.lines[0].valueReceived) = (nil, false, 0)
+                }
+            }
+            try await world.upgrade()
+            #expect(try await world.corrections() == ["Berta Benz outdated", "Berta Benz outdated"])
+            #expect(try await world.post(world.uri + "/document-corrections/INV-1/done", "{}").status == 204)
+            let number = try #require(try await world.listedNumbers().first)
+            #expect(try await world.post(world.uri + "/document-corrections/\(number)/done", "{}").status == 409)
+            let browser = try await world.browser(world.owner)
+            _ = try await browser.send(
+                browser.open("/organizations/\(world.organization)/document-corrections").form(),
+                [:]
+            )
+            #expect(try await world.register().contains("\(number) cancelled 240000"))
+            #expect(try await world.mails("receipt-cancelled", to: "vera").count == 2)
+            #expect(try await world.corrections() == [])
+        }
+    }
+
+    @Test func aReceiptInASeparatedDonorsNameAndASilentCancellationAreListed() async throws {
+        try await CharityWorld.runWithRegister { world in
+            world.server.backend.level = 5
+            let separate = try await Self.recordWhileMerged(world)
+            try await world.rewriteRegister { $0.addressee = nil }
+            try await separate()
+            let (gift, otto) = try await world.recordCheque(300, from: Self.otto)
+            try await world.runJobs()
+            try await world.rewriteRegister { if $0.donor?.description == otto { $0.delivery = .post } }
+            try await world.create(world.uri + "/offline-gifts/\(gift)/void", "")
+            try await world.upgrade()
+            #expect(try await world.corrections() == ["Grace Hopper outdated", "Otto Post outdated"])
+            try await world.sendCorrections()
+            #expect(try await world.corrections() == ["Grace Hopper to-post", "Otto Post to-post"])
+            #expect(try await world.get(world.uri + "/receipts/R-3").json["name"].string == "Ben Birch")
+            #expect(try await world.mails("receipt-cancelled", to: "ben").isEmpty)
+        }
+    }
+}
+
+extension CharityWorld {
+    fileprivate func deliverYear() async throws {
+        for task in ["issue", "confirm-post"] { _ = try await yearEnd(task) }
+    }
+
+    fileprivate func refundCheque(_ gift: String) async throws {
+        try await create(uri + "/offline-gifts/\(gift)/refunds", #"{"amount": 50, "date": "2025-03-02"}"#)
+    }
+
+    fileprivate func corrections(_ members: [String] = ["name", "status"]) async throws -> [String] {
+        try await runJobs(after: .seconds(1))
+        let items = try #require(try await get(uri + "/document-corrections").json["items"].array)
+        return items.map { item in members.compactMap { item[$0].string }.joined(separator: " ") }
+    }
+
+    fileprivate func listedNumbers() async throws -> [String] { try await corrections(["number"]) }
+
+    fileprivate func sendCorrections() async throws {
+        for number in try await listedNumbers() {
+            try #require(try await post(uri + "/document-corrections/\(number)/send", "").status == 204)
+        }
+    }
+
+    /// Stores the documents as an earlier release would have.
+    fileprivate func rewriteRegister(_ change: (inout Receipt) -> Void) async throws {
+        try await runJobs()
+        let id = try #require(OrganizationID(organization))
+        _ = try await server.platform.services.database.transact { txn in
+            for stored in try await txn.all(Receipt.self, under: ReceiptKeys.register(of: id)).collect() {
+                var receipt = stored.record
+                change(&receipt)
+                try await txn.save(receipt, replacing: stored.record)
+            }
+        }
+    }
+
+    /// Runs the backfill, which must change no document, mail nobody and leave the store consistent.
+    fileprivate func upgrade() async throws {
+        let (documents, mails) = (try await register(), sentMails.count)
+        server.backend.level = .newest
+        let database = server.platform.services.database
+        // The scene has completed it on an empty store.
+        let backfill = OutdatedDocuments.receiptScan.backfill
+        _ = try await database.transact { txn in
+            for key in [backfill.stateKey, backfill.progressKey] { txn.delete(key) }
+        }
+        try await Backfills(database, capabilities: Capabilities.all).complete()
+        #expect(try await register() == documents)
+        #expect(sentMails.count == mails)
+        #expect(try await Verification(database).run().breaches.isEmpty)
+    }
+}
