@@ -249,21 +249,23 @@ extension Meetings {
 
     /// Removes an attendee and frees their place. Idempotent.
     ///
+    /// A guest without an account is then erased, so they can also be removed from an archived meeting.
+    ///
     /// - Throws: `not-found`, `forbidden`, `archived`.
     package func remove(_ attendee: AttendeeID, from id: MeetingID, by user: UserID) async throws {
         let number = try await services.ids.mint(1)[0]
         let key = MeetingKeys.attendee(attendee, of: id)
         _ = try await services.database.transact { txn in
             let meeting = try await organized(id, by: user, in: txn).meeting
-            try meeting.requireNotArchived()
-            guard var found = try await txn.record(MeetingAttendee.self, at: key)?.record else {
-                throw DomainError.notFound
-            }
+            let stored = try await txn.record(MeetingAttendee.self, at: key)?.record
+            if stored == nil || stored?.user != nil { try meeting.requireNotArchived() }
+            guard var found = stored else { throw DomainError.notFound }
             if found.isRemoved { return }
             let old = found
             found.isRemoved = true
             try await txn.save(found, replacing: old)
             try txn.add(-1, to: MeetingKeys.count(found.answer, of: id).bytes)
+            try await GuestErasure.schedule(for: found, in: txn)
             // After the meeting, a removal only ends the attendee's access to its notes and files.
             guard meeting.status == .scheduled else { return }
             try announce(MeetingFact(.removed(attendee), of: meeting, number: number, by: user), in: txn)

@@ -117,13 +117,14 @@ extension MeetingsCapability: PersonalDataProvider {
 
 extension Meetings {
     /// Removes an attendee's name, address and texts, and rejects the meeting for them if it is still to come.
-    func eraseAttendee(_ entry: MeetingIndexEntry) async throws {
+    func eraseAttendee(_ entry: MeetingIndexEntry, if isDue: (MeetingAttendee) -> Bool = { _ in true }) async throws {
         guard let id = entry.attendee else { return }
         let key = MeetingKeys.attendee(id, of: entry.meeting)
         // A guest cannot be found again once their address is gone, so their comments go first.
         try await eraseComments(of: id, in: entry.meeting)
         _ = try await services.database.transact { txn in
-            guard let old = try await txn.record(MeetingAttendee.self, at: key)?.record, !old.isErased else { return }
+            guard let old = try await txn.record(MeetingAttendee.self, at: key)?.record, !old.isErased, isDue(old)
+            else { return }
             let meeting = try await txn.meeting(entry.meeting).record
             var attendee = old
             (attendee.name, attendee.email) = ("", nil)
@@ -178,6 +179,7 @@ extension Meetings {
                 return meeting.changes.contains(where: \.hasNotes)
             }.value
         }
+        try await GuestErasure.schedule(forGuestsOf: id, in: services.database)
     }
 }
 

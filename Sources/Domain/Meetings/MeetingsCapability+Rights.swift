@@ -9,5 +9,7 @@ extension MeetingsCapability: RightsProvider {
     ]
 
     /// These reach people only through a ``MeetingNoticeJob``.
-    package static let unconditionalJobs = [MeetingTimer.kind, MeetingFanOut.kind, AttendeeCopyJob.kind]
+    package static let unconditionalJobs = [
+        MeetingTimer.kind, MeetingFanOut.kind, AttendeeCopyJob.kind, GuestErasure.kind,
+    ]
 }

@@ -8,9 +8,14 @@ package import KVStore
 package enum MeetingsCapability: Capability {
     package static func register(in registry: inout ServiceRegistry) {
         let meetings = Meetings(registry)
-        registry.add(meetings, jobHandlers: [meetings.timerHandler, meetings.copyHandler])
+        registry.add(
+            meetings,
+            jobHandlers: [meetings.timerHandler, meetings.copyHandler, GuestErasure.handler(meetings)]
+        )
         MeetingInvitations.register(in: &registry)
     }
+
+    package static let backfillScans = [GuestErasure.scan]
 
     package static func verificationRules() -> [any VerificationRule] { [MeetingRule(), CalendarRule()] }
 

@@ -184,6 +184,44 @@ import Testing
         }
     }
 
+    @Test func guestsAreErasedOnceNoOrganizerCanSeeThem() async throws {
+        try await World.run { world in
+            let addresses = ["earlier", "removed", "returning", "archived", "staying"].map { $0 + "@example.org" }
+            func stored() -> [String] {
+                addresses.filter { address in
+                    world.model.contents.contains { item in
+                        guard case .bytes(let bytes) = item.entry.content else { return false }
+                        return (item.key + bytes).firstRange(of: Array(address.utf8)) != nil
+                    }
+                }
+            }
+            world.model.level = 5
+            let id = try await world.create()
+            let guests = try await world.invite(addresses, to: id)
+            try await world.meetings.remove(guests[0], from: id, by: world.ada)
+            world.model.level = .guestErasure
+            try await Backfills(world.registry.services.database, capabilities: Capabilities.all).complete()
+            for guest in guests[1...2] { try await world.meetings.remove(guest, from: id, by: world.ada) }
+            try await world.invite([addresses[2]], to: id)
+            try await world.advance(to: "2027-03-08T00:00")
+            #expect(stored() == addresses)
+            try await world.advance(to: "2027-03-10T00:00")
+            #expect(stored() == Array(addresses[2...]))
+
+            try await world.advance(to: "2027-05-01T00:00")
+            expect(try await world.view(id).meeting.status == .archived)
+            try await world.meetings.remove(guests[3], from: id, by: world.ada)
+            try await world.advance(to: "2027-05-10T00:00")
+            #expect(stored() == [addresses[2], addresses[4]])
+
+            let personalData = world.registry[PersonalData.self]
+            _ = try await personalData.beginErasure(of: world.ada, by: world.ada)
+            while try await !personalData.continueErasure(of: world.ada) {}
+            try await world.advance(to: "2027-05-20T00:00")
+            #expect(stored() == [])
+        }
+    }
+
     @Test func verificationFindsDamage() async throws {
         let world = try await World()
         let id = try await world.create { $0.capacity = 1 }

@@ -50,7 +50,7 @@ struct MeetingWorld: Sendable {
         }
         workers = JobWorkers(
             services,
-            JobHandlers([meetings.timerHandler, meetings.copyHandler, collector]),
+            JobHandlers([meetings.timerHandler, meetings.copyHandler, GuestErasure.handler(meetings), collector]),
             .init(sleep: { _ in })
         )
         var users: [UserID] = []

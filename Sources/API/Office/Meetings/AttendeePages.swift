@@ -49,7 +49,8 @@ struct AttendeePages: MeetingPageGroup {
                 remark: Self.remark(on: attendee, mail),
                 entry: meeting.status == .scheduled && !attendee.isErased
                     ? "\(visit.base)/attendees/\(attendee.id)/answer" : nil,
-                removal: meeting.status == .archived ? nil : "\(visit.base)/attendees/\(attendee.id)/remove"
+                removal: meeting.status == .archived && attendee.user != nil
+                    ? nil : "\(visit.base)/attendees/\(attendee.id)/remove"
             )
         }
         let view = View(

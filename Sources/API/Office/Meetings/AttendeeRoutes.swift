@@ -98,7 +98,7 @@ struct AttendeeRoutes: RouteGroup {
             },
             Route(
                 .delete(Self.path + "/attendees/{attendee}"),
-                "Removes an attendee, and frees their place. Idempotent.",
+                "Removes an attendee, and frees their place. A guest is erased eight days later. Idempotent.",
                 for: .users(foreign: 404),
                 reply: .nothing,
                 problems: [MeetingRoutes.archived]
