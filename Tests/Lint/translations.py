@@ -14,6 +14,10 @@ from collections import Counter
 from pathlib import Path
 
 PAGES = Path(__file__).resolve().parents[2] / "Sources/API"
+COPIES = PAGES / "Frame/Pages/ServiceMessages+Texts.swift"
+MESSAGE_SOURCES = {"API", "Domain", "Outbound", "PaymentSandbox"}
+INTERPOLATION = r"\\\((?:[^()\n]|\((?:[^()\n]|\([^()\n]*\))*\))*\)"
+LITERAL = re.compile(rf'"((?:{INTERPOLATION}|\\[^(\n]|[^"\\\n])*)"')
 PLURAL_RULES = {"de": "n != 1", "es": "n != 1", "fr": "n > 1"}
 CALL = re.compile(r"(?<![\w.])(?<!func )(?:tr|trKey)\(\s*(?!key:)")
 ESCAPES = {"n": "\n", "t": "\t"}
@@ -148,9 +152,40 @@ def entry_problem(english: Forms, translated: Forms) -> str | None:
     return None
 
 
+def service_sentences() -> list[str]:
+    """Returns the string literals of rules and services as sentences, with concatenations joined."""
+    sentences = []
+    for path in sorted(PAGES.parent.rglob("*.swift")):
+        if path == COPIES or path.relative_to(PAGES.parent).parts[0] not in MESSAGE_SOURCES:
+            continue
+        source = re.sub(r'"\s*\+\s*"', "", path.read_text())
+        for literal in LITERAL.findall(source):
+            text = re.sub(INTERPOLATION, "{}", literal)
+            sentences.append(text[:1].upper() + text[1:].removesuffix(".") + ".")
+        sentences += [f"Must be {form}." for form in re.findall(r'formDescription[^"\n]*"(.*)"', source)]
+    return sentences
+
+
+def outdated_copies() -> list[str]:
+    """A reworded message would no longer match its copy, and silently lose its translations."""
+    rewordings, _, rest = COPIES.read_text().partition("static let patterns")
+    copies = re.findall(r'(?m)^ *"(.*?)":', rewordings) + re.findall(r'trKey\(\s*"(.* .*)"', rest)
+    sentences = set(service_sentences())
+    # A sentence with little text around its values would match any copy.
+    templates = [text.split("{}") for text in sentences if "{}" in text]
+    problems = []
+    for copy in copies:
+        text = re.sub(r"\{\d+\}", "{}", copy)
+        candidates = (parts for parts in templates if text.startswith(parts[0]) and 2 * len("".join(parts)) > len(text))
+        if text not in sentences and not any(re.fullmatch(".+".join(map(re.escape, p)), text) for p in candidates):
+            problems.append(f"{COPIES}: no rule or service has this message: {copy}")
+    return problems
+
+
 def check() -> list[str]:
     problems: list[str] = []
     texts = source_texts(problems)
+    problems += outdated_copies()
     for first, count in Counter(forms[0] for forms in texts).items():
         if count > 1:
             problems.append(f"used with different plurals: {first}")
