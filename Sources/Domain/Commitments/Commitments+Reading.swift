@@ -1,3 +1,4 @@
+internal import DomainAccounts
 package import DomainCore
 internal import DomainEvents
 package import DomainTickets
@@ -137,7 +138,9 @@ extension Snapshot {
         let entries = try await records(CommitmentReference.self, under: CommitmentKeys.latest(of: event), request)
         let keys = Set(entries.items.map(\.record.party)).sorted().map { CommitmentKeys.party($0, of: event) }
         let all: [PartyCommitments] = try await records(at: keys).map(\.record)
-        let named = try await people(behind: all.filter { !isPublic || $0.namedWithConsentOf != nil }, at: event)
+        let blocked = try await blocked(among: isPublic ? all.compactMap(\.namedWithConsentOf) : [])
+        let shown = all.filter { !isPublic || $0.namedWithConsentOf.map(blocked.contains) == false }
+        let named = try await people(behind: shown, at: event)
         return try entries.map { entry in
             guard let own = all.first(where: { $0.id == entry.record.party }),
                 let found = own.commitments.first(where: { $0.id.rawValue == entry.record.id })

@@ -18,14 +18,15 @@ extension Causes {
 }
 
 extension Snapshot {
-    /// Returns the names of the donors who chose to show them.
+    /// Returns the names of the donors who chose to show them, and are not blocked.
     package func publicNames(of donations: [Donation]) async throws -> [TransferID: String] {
         let shown = donations.filter { $0.options.showsName && !$0.isAnonymous }
         if shown.isEmpty { return [:] }
+        let blocked = try await blocked(among: shown.map(\.donor))
         var names: [TransferID: String] = [:]
         for (donation, user) in zip(shown, try await disclose(shown.map { .acting($0.donor) })) {
             // A donor whose erasure has begun has no record.
-            guard let name = user.name else { continue }
+            guard let name = user.name, !blocked.contains(donation.donor) else { continue }
             for leg in donation.legs { names[leg.transfer] = donation.guest?.name ?? name }
         }
         return names

@@ -31,6 +31,7 @@ extension DonorsCapability: PersonalDataProvider {
         .each("offline-gift-texts", under: offlineGifts(of:)) { (stored: Stored<OfflineGift>, context) in
             var gift = stored.record
             (gift.reference, gift.note) = (nil, nil)
+            if gift.terms.benefit != nil { gift.terms.benefit = TaxTerms.unnamedBenefit }
             if gift != stored.record { context.replace(stored, with: gift) }
         },
         IndexedDonation.erasure,

@@ -21,7 +21,9 @@ struct DeliveryRow: Sendable {
             ? delivery.kind : delivery.kind.replacing("donation", with: "gift").consoleLabel
         channel = delivery.channel == .sms ? "Text message" : delivery.channel.name.consoleLabel
         when = delivery.createdAt.consoleText
-        (state, tone) = delivery.status.badge
+        // A carrier can still block a text message that the provider has accepted.
+        let isUnconfirmed = delivery.channel == .sms && delivery.status == .delivered
+        (state, tone) = isUnconfirmed ? (text: "Sent, arrival unknown", tone: "wait") : delivery.status.badge
         failure = delivery.redactedTries.last?.error
         nextAttempt = delivery.status == .waiting ? delivery.nextTry?.consoleText : nil
         canResend = delivery.status != .waiting && delivery.status != .sending

@@ -43,7 +43,11 @@ package enum NotificationSchemas {
         [
             .id("id") { $0.id }, .choice("channel", Channel.allCases.map(\.name)) { $0.channel.name },
             .text("kind", "The notification kind or webhook event type.") { $0.kind },
-            .choice("status", Delivery.Status.allCases.map(\.name)) { $0.status.name },
+            .choice(
+                "status",
+                Delivery.Status.allCases.map(\.name),
+                "`delivered` means that the next server has accepted it. A carrier can still block a text message."
+            ) { $0.status.name },
             .flag("repeat", "Whether an earlier, unacknowledged attempt may have arrived.") { $0.isRepeat },
             .member("tries", .list(of: attempt), "The latest attempts, oldest first.") { $0.redactedTries },
             .time("nextTryAt", .orAbsent) { $0.nextTry }, .time("createdAt") { $0.createdAt },

@@ -56,3 +56,11 @@ struct UserBlockRule: VerificationRule {
         return [Expectation("block", nothingAt: UserBlock.key(user), "the block of signed-in user \(user)")]
     }
 }
+
+extension Snapshot {
+    package func blocked(among users: [UserID]) async throws(TransactionError) -> Set<UserID> {
+        let ids = Set(users).sorted()
+        if ids.isEmpty { return [] }
+        return Set(zip(ids, try await entries(at: ids.map(UserBlock.key))).filter { $1 != nil }.map(\.0))
+    }
+}

@@ -50,22 +50,26 @@ struct EngagementNotification: Job {
         [
             .english: .init(
                 "An organization has added you as a helper",
-                "While you are online, it can send you offers. It learns your name and where you are once you accept "
+                "While you are online, it can send you offers, and so tell whether you are near a place. "
+                    + "It learns your name and where you are once you accept "
                     + "it or work for it. You can accept or leave it on your shift page."
             ),
             .german: .init(
                 "Eine Organisation hat Sie als Hilfe eingetragen",
-                "Solange Sie online sind, kann sie Ihnen Angebote senden. Namen und Standort erfährt sie, sobald Sie "
+                "Solange Sie online sind, kann sie Ihnen Angebote senden und so erkennen, ob Sie in der Nähe sind. "
+                    + "Namen und Standort erfährt sie, sobald Sie "
                     + "zusagen oder für sie arbeiten. Auf Ihrer Schichtseite können Sie zusagen oder sie verlassen."
             ),
             .spanish: .init(
                 "Una organización le ha añadido como ayudante",
-                "Mientras esté en línea, puede enviarle ofertas. Sabrá su nombre y dónde está cuando acepte o trabaje "
+                "Mientras esté en línea, puede enviarle ofertas y saber así si está cerca de un lugar. "
+                    + "Sabrá su nombre y dónde está cuando acepte o trabaje "
                     + "para ella. Puede aceptar o abandonarla en su página de turno."
             ),
             .french: .init(
                 "Une organisation vous a ajouté à ses intervenants",
-                "Tant que vous êtes en ligne, elle peut vous envoyer des offres. Elle connaîtra votre nom et votre "
+                "Tant que vous êtes en ligne, elle peut vous envoyer des offres et savoir ainsi si vous êtes à proximité. "
+                    + "Elle connaîtra votre nom et votre "
                     + "position si vous acceptez ou travaillez pour elle. Répondez sur votre page de service."
             ),
         ]

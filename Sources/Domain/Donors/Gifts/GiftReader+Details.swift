@@ -94,7 +94,12 @@ extension GiftReader {
     private func addPublicNames(to gifts: inout [ReceivedGift]) async throws {
         let names = try await snapshot.publicNames(of: gifts.compactMap(\.namedDonation))
         try await addDonors(to: &gifts) { $0.offline?.showsName == true }
-        for (index, gift) in gifts.enumerated() {
+        let accounts = gifts.map { gift -> UserID? in
+            guard gift.offline?.showsName == true, let donor = gift.donor, donor.kind != .contact else { return nil }
+            return DonorID(donor.id).user
+        }
+        let blocked = try await snapshot.blocked(among: accounts.compactMap(\.self))
+        for (index, gift) in gifts.enumerated() where accounts[index].map(blocked.contains) != true {
             gifts[index].publicName = gift.offline?.showsName == true ? gift.donor?.name : names[TransferID(gift.id)]
         }
     }

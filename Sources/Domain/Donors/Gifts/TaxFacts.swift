@@ -37,6 +37,7 @@ package struct TaxTerms: Record, Hashable {
     package static let plain = TaxTerms()
     package static let benefitCharacters = 200
     package static let maxDaysInPost = 31
+    static let unnamedBenefit = "Goods or services"
 
     /// The goods or services that the payer received in return, and their value in minor units.
     package var benefit: String?

@@ -65,7 +65,7 @@ extension ImportRowReader {
         let value = try optionalAmount(.valueReceived, cells)
         let benefit = filled(.benefit, cells).map { String($0.prefix(TaxTerms.benefitCharacters)) }
         return TaxTerms(
-            benefit: value > 0 ? benefit ?? "Goods or services" : nil,
+            benefit: value > 0 ? benefit ?? TaxTerms.unnamedBenefit : nil,
             valueReceived: value,
             isDeductible: filled(.noTaxReceipt, cells).map { !ImportVocabulary.yes.contains($0.searchable) } ?? true
         )

@@ -29,6 +29,18 @@ import Testing
         }
     }
 
+    @Test func aBlockedDonorIsNotNamedInPublic() async throws {
+        try await CheckoutScene.run { scene in
+            try await scene.donate(1_000, #", "showName": true"#, key: "a")
+            let stranger = try await scene.client.user("stranger")
+            for (step, isNamed) in [("block", false), ("unblock", true)] {
+                expect(try await scene.client.send(.post, "/v1/users/\(scene.payer.id)/\(step)").status < 300)
+                let seen = try await scene.client.send(.get, "/v1/events/\(scene.event)/supporters", as: stranger)
+                #expect(seen.json["items"].array?.map { $0["name"].string != nil } == [isNamed])
+            }
+        }
+    }
+
     /// Without a step, 2.9% and 30 minor units on top of 4,000 make 4,151.
     @Test(arguments: [("KWD", 10, 4_160), ("MGA", 100, 4_200)])
     func aCoveredFeeIsRoundedUpToAChargeableAmount(currency: String, step: Int, total: Int) async throws {
