@@ -13,6 +13,9 @@ public struct SandboxTransaction: Codable, Hashable, Sendable {
     public let rate: Int64?
     /// The creation time in milliseconds since 1970.
     public let created: Int64
+    /// Until this time, the amount is pending.
+    package let availableAt: Int64
+    let listedAt: Int64
 
     /// The associated values are the IDs of an intent, a refund, a dispute or a payout.
     public enum Source: Codable, Hashable, Sendable {
@@ -28,6 +31,10 @@ public struct SandboxTransaction: Codable, Hashable, Sendable {
         case contribution
         /// The hold of a minimum balance or, if the amount is positive, its release.
         case minimumBalance
+        /// The hold of a reserve or, if the amount is positive, its release.
+        case reserve
+        /// Available funds for an instant payout or, if the amount is negative, the pending funds that cover them.
+        case advance
     }
 }
 
@@ -39,6 +46,8 @@ public struct SandboxPayout: Hashable, Sendable {
     public let currency: String
     /// The creation time in milliseconds since 1970.
     public let created: Int64
+    package let arrival: Int64
+    package internal(set) var hasArrived = false
     public internal(set) var hasFailed = false
     /// The IDs of the balance transactions of an automatic payout, oldest first, ending with its own.
     var transactions: [String] = []
@@ -46,6 +55,10 @@ public struct SandboxPayout: Hashable, Sendable {
     public internal(set) var isReconciled = false
 
     public var isAutomatic: Bool { !transactions.isEmpty }
+
+    package var failure: (code: String, message: String)? {
+        hasFailed ? ("account_closed", "The bank account has been closed.") : nil
+    }
 }
 
 extension SandboxBook {
@@ -67,9 +80,12 @@ extension SandboxBook {
         at timestamp: Int64
     ) -> (items: [SandboxTransaction], hasMore: Bool)? {
         advance(to: timestamp)
+        func listed(_ candidates: some Sequence<SandboxTransaction>) -> [SandboxTransaction] {
+            Array(candidates.lazy.filter { [now] in $0.listedAt <= now }.prefix(limit + 1))
+        }
         if let endingBefore {
             guard let index = transactionIndexes[endingBefore] else { return nil }
-            let newer = transactions[(index + 1)...]
+            let newer = listed(transactions[(index + 1)...])
             return (newer.prefix(limit).reversed(), newer.count > limit)
         }
         var older = transactions[...]
@@ -77,7 +93,21 @@ extension SandboxBook {
             guard let index = transactionIndexes[startingAfter] else { return nil }
             older = transactions[..<index]
         }
-        return (older.suffix(limit).reversed(), older.count > limit)
+        let found = listed(older.reversed())
+        return (Array(found.prefix(limit)), found.count > limit)
+    }
+
+    /// Returns the part of the balance that cannot be paid out yet.
+    package func pendingFunds(in currency: String) -> Int64 {
+        pending(in: currency).reduce(0) { $0 &+ ($1.amount - $1.fee) }
+    }
+
+    private func pending(in currency: String) -> [SandboxTransaction] {
+        (unpaid[currency] ?? []).filter { transactions[$0].availableAt > now }.map { transactions[$0] }
+    }
+
+    private func availableFunds(in currency: String) -> Int64 {
+        (balances[currency] ?? 0) &- pendingFunds(in: currency)
     }
 
     /// Returns the transactions of a payout, newest first. There are none until it is reconciled.
@@ -96,6 +126,7 @@ extension SandboxBook {
         _ amount: Int64,
         _ currency: String,
         isConverted: Bool = true,
+        availableAt: Int64? = nil,
         fee: (Int64) -> Int64 = { _ in 0 }
     ) -> SandboxTransaction {
         let conversion = isConverted ? conversions[currency] : nil
@@ -111,8 +142,11 @@ extension SandboxBook {
             fee: fee(settled),
             currency: conversion?.currency ?? currency,
             rate: conversion?.rate,
-            created: now
+            created: now,
+            availableAt: availableAt ?? now,
+            listedAt: now + conditions.delays.listing
         )
+        unpaid[transaction.currency, default: []].append(transactions.count)
         transactionIndexes[id] = transactions.count
         transactions.append(transaction)
         balances[transaction.currency, default: 0] &+= transaction.amount - transaction.fee
@@ -125,34 +159,60 @@ extension SandboxBook {
         return .done
     }
 
-    mutating func payOut(_ amount: Int64?, _ currency: String) -> SandboxResponse {
-        let balance = balances[currency] ?? 0
+    mutating func payOut(_ amount: Int64?, _ currency: String, arrivingAfter delay: Int64) -> SandboxResponse {
+        let balance = availableFunds(in: currency)
         let amount = amount ?? balance
         guard amount > 0, amount <= balance else {
             return .refused("balance_insufficient", "The amount must be between 1 and the balance (\(balance)).")
         }
-        let payout = SandboxPayout(id: newID("po"), amount: amount, currency: currency, created: now)
-        payouts[payout.id] = payout
-        record(newID("txn"), .payout(payout.id), -amount, currency, isConverted: false)
-        emit("payout.paid", .payout(payout))
-        return .payout(payout)
+        return send(debitPayout(amount, currency, arrivingAfter: delay))
+    }
+
+    mutating func payOutInstantly(_ currency: String) -> SandboxResponse {
+        let advanced = pendingFunds(in: currency)
+        if advanced > 0, balances[currency, default: 0] > 0 {
+            for funds in pending(in: currency) {
+                let amount = funds.fee - funds.amount
+                record(newID("txn"), .advance, amount, currency, isConverted: false, availableAt: funds.availableAt)
+            }
+            record(newID("txn"), .advance, advanced, currency, isConverted: false)
+        }
+        return payOut(nil, currency, arrivingAfter: 0)
     }
 
     mutating func payOutAutomatically(_ currency: String, isReconciled: Bool) -> SandboxResponse {
-        let (balance, kept) = (balances[currency] ?? 0, conditions.minimumBalance)
+        let (balance, kept) = (availableFunds(in: currency), conditions.minimumBalance)
         guard balance > kept else {
             return .refused("balance_insufficient", "The balance (\(balance)) must be above \(kept).")
         }
-        let amount = balance - kept
         if kept > 0 { record(newID("txn"), .minimumBalance, -kept, currency, isConverted: false) }
-        var payout = SandboxPayout(id: newID("po"), amount: amount, currency: currency, created: now)
-        record(newID("txn"), .payout(payout.id), -amount, currency, isConverted: false)
-        payout.transactions = transactions[(firstUnpaid[currency] ?? 0)...].filter { $0.currency == currency }.map(\.id)
-        firstUnpaid[currency] = transactions.count
+        var payout = debitPayout(balance - kept, currency, arrivingAfter: conditions.delays.arrival)
+        let candidates = unpaid[currency] ?? []
+        payout.transactions = candidates.map { transactions[$0] }.filter { $0.availableAt <= now }.map(\.id)
+        unpaid[currency] = candidates.filter { transactions[$0].availableAt > now }
         if kept > 0 { record(newID("txn"), .minimumBalance, kept, currency, isConverted: false) }
+        let response = send(payout)
+        return isReconciled ? reconcilePayout(payout.id) : response
+    }
+
+    private mutating func debitPayout(_ amount: Int64, _ currency: String, arrivingAfter delay: Int64) -> SandboxPayout
+    {
+        let id = newID("po")
+        record(newID("txn"), .payout(id), -amount, currency, isConverted: false)
+        return SandboxPayout(id: id, amount: amount, currency: currency, created: now, arrival: now + delay)
+    }
+
+    private mutating func send(_ payout: SandboxPayout) -> SandboxResponse {
         payouts[payout.id] = payout
+        if payout.arrival > now { schedule(.arrive(payout: payout.id), at: payout.arrival) } else { arrive(payout.id) }
+        return .payout(payouts[payout.id] ?? payout)
+    }
+
+    mutating func arrive(_ id: String) {
+        guard var payout = payouts[id], !payout.hasFailed else { return }
+        payout.hasArrived = true
+        payouts[id] = payout
         emit("payout.paid", .payout(payout))
-        return isReconciled ? reconcilePayout(payout.id) : .payout(payout)
     }
 
     mutating func reconcilePayout(_ id: String) -> SandboxResponse {

@@ -35,7 +35,10 @@ extension SandboxBook {
 
     mutating func closeDispute(_ id: String, isWon: Bool, returned: Int64) -> SandboxResponse {
         guard var dispute = disputes[id] else { return .missing }
-        guard dispute.status == .needsResponse else { return .refused("", "The dispute is already closed.") }
+        let isLateWin = isWon && dispute.status == .lost && dispute.returned == 0
+        guard dispute.status == .needsResponse || isLateWin else {
+            return .refused("", "The dispute is already closed.")
+        }
         guard (0...dispute.amount).contains(returned) else {
             return .refused("amount_too_large", "At most the disputed amount (\(dispute.amount)) can be returned.")
         }

@@ -14,7 +14,7 @@ public struct SandboxBook: Sendable {
     /// A prefix that distinguishes this instance's IDs from those of others.
     private let name: String
     private var lastNumber = 0
-    private(set) var now: Int64 = 0
+    package private(set) var now: Int64 = 0
     var intents: [String: SandboxIntent] = [:]
     var refunds: [String: SandboxRefund] = [:]
     var disputes: [String: SandboxDispute] = [:]
@@ -30,8 +30,8 @@ public struct SandboxBook: Sendable {
     public internal(set) var transactions: [SandboxTransaction] = []
     /// Indexes into `transactions`, by ID.
     var transactionIndexes: [String: Int] = [:]
-    /// By currency, the index in `transactions` that follows the last automatic payout.
-    var firstUnpaid: [String: Int] = [:]
+    /// By currency, the indexes of the `transactions` that are in no automatic payout.
+    var unpaid: [String: [Int]] = [:]
     /// By the currency that is converted. The rate is in millionths.
     var conversions: [String: (currency: String, rate: Int64)] = [:]
     /// Whether API requests must be refused. The book itself checks no key.
@@ -50,6 +50,7 @@ public struct SandboxBook: Sendable {
         case pay(String)
         case decline(String)
         case finishRefund(String, failure: String?)
+        case arrive(payout: String)
         case expireSession(String)
         case openDispute(String)
         case closeDispute(String)
@@ -83,7 +84,7 @@ public struct SandboxBook: Sendable {
         return (refundsOfIntents[intent] ?? []).reversed().compactMap { refunds[$0] }
     }
 
-    /// Returns the merchant's balance by currency.
+    /// Returns the merchant's balance by currency, including pending funds.
     public mutating func balance(at timestamp: Int64) -> [(currency: String, amount: Int64)] {
         advance(to: timestamp)
         return balances.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
@@ -140,13 +141,20 @@ public struct SandboxBook: Sendable {
         case .failRefund(let id):
             finishRefund(id, failure: Self.cardGone)
             return refunds[id].map { .refund($0) } ?? .missing
-        case .payOut(let currency, let amount): return payOut(amount, currency)
+        case .payOut(let currency, let amount):
+            return payOut(amount, currency, arrivingAfter: conditions.delays.arrival)
+        case .payOutInstantly(let currency): return payOutInstantly(currency)
         case .payOutAutomatically(let currency, let isReconciled):
             return payOutAutomatically(currency, isReconciled: isReconciled)
         case .reconcilePayout(let id): return reconcilePayout(id)
         case .failPayout(let id): return failPayout(id)
         case .chargeFee(let currency, let amount): return adjust(.fee, by: 0 &- amount, currency)
         case .adjust(let currency, let amount): return adjust(.adjustment, by: amount, currency)
+        case .receiveOtherIncome(let currency, let amount):
+            let response = create(amount, currency, SandboxCard.ok.rawValue, [:], nil, keepsCard: false, "Other income")
+            guard case .intent(let intent) = response else { return response }
+            return .intent(pay(intent))
+        case .reserve(let currency, let amount): return adjust(.reserve, by: 0 &- amount, currency)
         case .convert(let currency, let target, let rate): return convert(currency, to: target, rate: rate)
         case .set(let change): return apply(change)
         case .expireRefunds:
@@ -324,9 +332,14 @@ public struct SandboxBook: Sendable {
         (intent.failure, intent.declineCode) = (nil, nil)
         // The ID is derived, so that journals of earlier releases are replayed with the same IDs.
         let isStandalone = conditions.hasStandaloneFees
-        intent.transaction = record("txn_\(intent.id)", .charge(intent.id), intent.amount, intent.currency) {
-            isStandalone ? 0 : $0 / 100
-        }
+        intent.transaction = record(
+            "txn_\(intent.id)",
+            .charge(intent.id),
+            intent.amount,
+            intent.currency,
+            availableAt: now + conditions.delays.pending,
+            fee: { isStandalone ? 0 : $0 / 100 }
+        )
         intents[intent.id] = intent
         if intent.keepsCard, let customer = intent.customer { savedCards[intent.method] = (intent.card, customer) }
         emit("payment_intent.succeeded", .intent(intent), after: delay)
@@ -368,10 +381,12 @@ public struct SandboxBook: Sendable {
             case .pay(let id): if let intent = intents[id] { _ = pay(intent) }
             case .decline(let id): if let intent = intents[id] { _ = decline(intent) }
             case .finishRefund(let id, let failure): finishRefund(id, failure: failure)
+            case .arrive(let id): arrive(id)
             case .expireSession(let id): _ = expireSession(id)
             case .openDispute(let id):
                 if case .dispute(let dispute) = openDispute(of: id, nil) { schedule(.closeDispute(dispute.id)) }
             case .closeDispute(let id):
+                guard disputes[id]?.status == .needsResponse else { break }
                 _ = closeDispute(id, isWon: disputes[id]?.intent.card == .disputeWon, returned: 0)
             }
         }

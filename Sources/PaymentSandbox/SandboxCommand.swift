@@ -36,13 +36,16 @@ public enum SandboxCommand: Codable, Hashable, Sendable {
     /// The payer's bank withdraws `amount`, or all that is not refunded if it is nil. Pending refunds fail.
     case openDispute(intent: String, amount: Int64?)
     /// The bank decides. A won dispute returns all of the money and the fee; a lost one returns `returned`.
+    /// A dispute that was lost in full can still be won.
     case closeDispute(String, isWon: Bool, returned: Int64)
     /// The card rejects a refund.
     case failRefund(String)
-    /// Pays `amount`, or the whole balance if it is nil, to the merchant's bank.
+    /// Pays `amount`, or all available funds if it is nil, to the merchant's bank.
     case payOut(currency: String, amount: Int64?)
-    /// Pays out every transaction since the last automatic payout, as a payout schedule does.
+    /// Pays out every available transaction that is in no automatic payout, as a payout schedule does.
     case payOutAutomatically(currency: String, isReconciled: Bool)
+    /// Pays out the whole balance now, with an advance on the pending funds.
+    case payOutInstantly(currency: String)
     /// Makes the transactions of an automatic payout available.
     case reconcilePayout(String)
     /// The merchant's bank returns a payout.
@@ -51,6 +54,10 @@ public enum SandboxCommand: Codable, Hashable, Sendable {
     case chargeFee(currency: String, amount: Int64)
     /// Changes the balance without a source object.
     case adjust(currency: String, amount: Int64)
+    /// Charges a card for another system on the same account.
+    case receiveOtherIncome(currency: String, amount: Int64)
+    /// Moves funds into the reserve or, if the amount is negative, back.
+    case reserve(currency: String, amount: Int64)
 
     /// Settles later transactions in `currency` in another currency, at `rate` millionths of a unit for each unit.
     case convert(currency: String, to: String, rate: Int64)

@@ -14,6 +14,23 @@ public struct SandboxConditions: Hashable, Sendable {
     package var hasStandaloneFees = false
     /// The amount that automatic payouts leave in the balance.
     package var minimumBalance: Int64 = 0
+    package var delays = Delays()
+
+    /// In milliseconds. They apply to later transactions.
+    public struct Delays: Codable, Hashable, Sendable {
+        /// Until the money of a charge can be paid out.
+        package let pending: Int64
+        /// Until the account's list has a transaction. The balance and its payout's list have it at once.
+        package let listing: Int64
+        /// Until a payout reaches the bank.
+        package let arrival: Int64
+
+        package init(pending: Int64 = 0, listing: Int64 = 0, arrival: Int64 = 0) {
+            self.pending = pending
+            self.listing = listing
+            self.arrival = arrival
+        }
+    }
 
     public enum Change: Codable, Hashable, Sendable {
         case paused(Bool)
@@ -24,6 +41,7 @@ public struct SandboxConditions: Hashable, Sendable {
         case refundsFailing(Bool)
         case standaloneFees(Bool)
         case minimumBalance(Int64)
+        case delays(Delays)
     }
 }
 
@@ -36,6 +54,7 @@ extension SandboxBook {
         case .refundsFailing(let areFailing): conditions.areRefundsFailing = areFailing
         case .standaloneFees(let areStandalone): conditions.hasStandaloneFees = areStandalone
         case .minimumBalance(let amount): conditions.minimumBalance = min(max(0, amount), Self.maxAmount)
+        case .delays(let delays): conditions.delays = delays
         case .lacksFunds(let lacksFunds):
             conditions.lacksFunds = lacksFunds
             if !lacksFunds { endWaitingRefunds(failure: nil) }

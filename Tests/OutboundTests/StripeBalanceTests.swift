@@ -1,4 +1,5 @@
 import Domain
+import FoundationEssentials
 import PaymentSandbox
 import TestAssertions
 import Testing
@@ -92,6 +93,32 @@ import Testing
                     == [10_000, -10_000, returned].map { Money($0, "EUR") }
             )
         }
+    }
+
+    @Test func pendingFundsCountAndAFailedPayoutHasItsReason() async throws {
+        try await SandboxServer.run { server in
+            try await server.post("/dashboard/delays", "pending=3600")
+            try await server.post("/dashboard/other-income", "currency=usd&amount=10000")
+            expect(try await server.gateway.account(timeout: Self.timeout).get().balances == [Money(9_900, "USD")])
+            try await server.post("/dashboard/instant-payout", "currency=usd")
+            let sources = try await server.transactions().all.map(\.source)
+            #expect(sources.dropLast() == [.charge, .other(type: "advance_funding"), .other(type: "advance")])
+            for case .payout(let id) in sources { try await server.post("/dashboard/fail-payout", "payout=\(id)") }
+            let page = try await server.gateway.transactions(inPayout: nil, after: nil, timeout: Self.timeout).get()
+            #expect(
+                page.transactions.compactMap(\.payoutFailure) == ["The bank account has been closed. (account_closed)"]
+            )
+        }
+    }
+
+    @Test(arguments: [("payments", true), ("risk_reserved", false), ("issuing", false)])
+    func aSeparateBalanceDoesNotCount(balance: String, counts: Bool) throws {
+        let json = """
+            {"id": "txn_1", "amount": 500, "fee": 0, "currency": "usd", "type": "reserve_hold", \
+            "balance_type": "\(balance)"}
+            """
+        let found = try JSONDecoder().decode(StripeBalanceTransaction.self, from: Data(json.utf8)).transaction
+        #expect((found.settled != nil) == counts)
     }
 
     @Test func aLongHistoryIsReadOldestFirst() async throws {

@@ -126,7 +126,7 @@ extension BalanceEntry: TableRecord {
             value: .record(BalanceEntry.self),
             personalData: .none
         ),
-        indexes: [waiting, bySource, byIntent, toPassOn],
+        indexes: [waiting, bySource, byIntent, toPassOn, toSum],
         key: { ReconciliationKeys.entry($0.id) }
     )
 }

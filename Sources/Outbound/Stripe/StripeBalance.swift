@@ -5,6 +5,18 @@ struct StripeBalance: Decodable {
     let livemode: Bool?
     let available: [Funds]
     let pending: [Funds]?
+    /// Refunds and disputes can be paid from this balance, so it counts as a part of the account's.
+    let prefunding: Detail?
+
+    private enum CodingKeys: String, CodingKey {
+        case livemode, available, pending
+        case prefunding = "refund_and_dispute_prefunding"
+    }
+
+    struct Detail: Decodable {
+        let available: [Funds]?
+        let pending: [Funds]?
+    }
 
     struct Funds: Decodable {
         let amount: Int64
@@ -12,7 +24,9 @@ struct StripeBalance: Decodable {
     }
 
     var account: GatewayAccount {
-        let sums = Dictionary((available + (pending ?? [])).map { ($0.currency, $0.amount) }, uniquingKeysWith: &+)
+        let parts: [[Funds]?] = [available, pending, prefunding?.available, prefunding?.pending]
+        let funds: [Funds] = parts.flatMap { $0 ?? [] }
+        let sums = Dictionary(funds.map { ($0.currency, $0.amount) }, uniquingKeysWith: &+)
         return GatewayAccount(
             mode: livemode == true ? .live : .test,
             balances: sums.sorted { $0.key < $1.key }.compactMap { StripeAmount.money($0.value, $0.key) }
@@ -66,14 +80,19 @@ struct StripeSettlement: Decodable {
 struct StripeBalanceTransaction: Decodable {
     private let settlement: StripeSettlement
     private let type: String
+    private let balanceType: String?
     private let source: Expandable<Source>?
 
-    private enum CodingKeys: String, CodingKey { case type, source }
+    private enum CodingKeys: String, CodingKey {
+        case type, source
+        case balanceType = "balance_type"
+    }
 
     init(from decoder: any Decoder) throws {
         let members = try decoder.container(keyedBy: CodingKeys.self)
         settlement = try StripeSettlement(from: decoder)
         type = try members.decode(String.self, forKey: .type)
+        balanceType = try members.decodeIfPresent(String.self, forKey: .balanceType)
         source = try members.decodeIfPresent(Expandable<Source>.self, forKey: .source)
     }
 
@@ -81,6 +100,7 @@ struct StripeBalanceTransaction: Decodable {
         case charge(Charge)
         case refund(StripeRefund)
         case dispute(StripeDispute)
+        case payout(PayoutOutcome)
         case other
 
         private enum CodingKeys: String, CodingKey { case object }
@@ -90,6 +110,7 @@ struct StripeBalanceTransaction: Decodable {
             case "charge": self = .charge(try Charge(from: decoder))
             case "refund": self = .refund(try StripeRefund(from: decoder))
             case "dispute": self = .dispute(try StripeDispute(from: decoder))
+            case "payout": self = .payout(try PayoutOutcome(from: decoder))
             default: self = .other
             }
         }
@@ -106,6 +127,22 @@ struct StripeBalanceTransaction: Decodable {
         }
     }
 
+    private struct PayoutOutcome: Decodable {
+        let code: String?
+        let message: String?
+
+        private enum CodingKeys: String, CodingKey {
+            case code = "failure_code"
+            case message = "failure_message"
+        }
+    }
+
+    private var payoutFailure: String? {
+        guard type == "payout_failure" else { return nil }
+        guard case .payout(let payout)? = source?.object, let code = payout.code else { return "No reason was given." }
+        return payout.message.map { "\($0) (\(code))" } ?? code
+    }
+
     var transaction: BalanceTransaction {
         var transaction = BalanceTransaction(
             id: settlement.id,
@@ -113,6 +150,11 @@ struct StripeBalanceTransaction: Decodable {
             source: .other(type: type),
             settled: settlement.settled
         )
+        // The available and pending funds are the payments balance. Reserves and Issuing have balances of their own.
+        if let balanceType, ["risk_reserved", "issuing"].contains(balanceType) {
+            transaction.settled = nil
+            return transaction
+        }
         var intent: Expandable<StripeOwner>?
         switch source?.object ?? .other {
         case .charge(let charge):
@@ -134,10 +176,11 @@ struct StripeBalanceTransaction: Decodable {
             {
                 transaction.money = Money(movement.amount, currency)
             }
-        case .other:
+        case .payout, .other:
             switch type {
             case "payout", "payout_cancel", "payout_failure":
                 transaction.source = .payout(id: source?.id ?? settlement.id)
+                transaction.payoutFailure = payoutFailure
             case "stripe_fee", "stripe_fx_fee", "tax_fee": transaction.source = .fee
             default: break
             }

@@ -31,7 +31,7 @@ extension StripeGateway {
 
     /// `GET /v1/balance_transactions?payout=`
     package func transactions(
-        inPayout id: String,
+        inPayout id: String?,
         after cursor: String?,
         timeout: Duration
     ) async -> GatewayResponse<BalancePage> {

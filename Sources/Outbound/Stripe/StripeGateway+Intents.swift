@@ -5,6 +5,8 @@ package import DomainPayments
 extension StripeGateway {
     /// Expands an intent to include Stripe's fee.
     static let feePath = "latest_charge.balance_transaction"
+    /// Some implementations of Stripe's API, such as localstripe, lack these fields. A payment needs none of them.
+    private static let optionalIntentFields = ["description", "statement_descriptor_suffix", "capture_method"]
 
     /// `POST /v1/payment_intents`
     package func createIntent(
@@ -17,6 +19,8 @@ extension StripeGateway {
         request.add("amount", String(StripeAmount.number(of: charge.money)))
         request.add("currency", charge.money.currency.code.lowercased())
         request.add("payment_method_types[]", "card")
+        // By default Stripe captures in the background, and may take an hour to create the balance transaction.
+        request.add("capture_method", "automatic")
         request.add("metadata[\(StripeMetadata.payment)]", charge.payment.description)
         request.add("metadata[\(StripeMetadata.ledger)]", charge.ledger)
         for (name, value) in charge.memo?.metadata ?? [] { request.add("metadata[\(name)]", value) }
@@ -39,12 +43,10 @@ extension StripeGateway {
         }
         let response = await changeIntent(request, end - .now)
         guard case .failure(let error) = response, error.kind == .rejected,
-            error.message.contains("description") || error.message.contains("descriptor"),
-            charge.description != nil || charge.statementName != nil
+            ["description", "descriptor", "capture_method"].contains(where: { error.message.contains($0) })
         else { return response }
-        // Some implementations of Stripe's API, such as localstripe, lack these fields. A payment needs neither.
         var plain = StripeRequest(path: "/v1/payment_intents", key: Self.key(attempt, charge.ledger) + "-plain")
-        plain.fields = request.fields.filter { $0.name != "description" && $0.name != "statement_descriptor_suffix" }
+        plain.fields = request.fields.filter { !Self.optionalIntentFields.contains($0.name) }
         return await changeIntent(plain, end - .now)
     }
 

@@ -288,6 +288,58 @@ extension CardPlatform {
         expect(await platform.payments.incidents.open().isEmpty)
     }
 
+    @Test func reservesAndAdvancesAreNoIncidentAndNoDifference() async throws {
+        world.perform(.set(.delays(.init(pending: 86_400_000))))
+        try await gift()
+        #expect(world.payOut(usd, at: platform.now) == nil)
+        world.perform(.reserve(currency: "USD", amount: 900))
+        world.perform(.payOutInstantly(currency: "USD"))
+        expect(try await platform.reconcile().differences == [])
+        expect(try await platform.balance(.bank) == -9_000)
+        expect(await platform.payments.incidents.open().isEmpty)
+    }
+
+    @Test(arguments: [true, false]) func aDifferenceLeadsToATransactionThatWasListedLate(isScheduled: Bool) async throws
+    {
+        try await gift()
+        world.perform(.set(.delays(.init(listing: 3_600_000))))
+        world.perform(.chargeFee(currency: "USD", amount: 70), at: platform.now)
+        world.perform(.set(.delays(.init())))
+        for _ in 0..<20 { world.perform(.chargeFee(currency: "USD", amount: 1), at: platform.now) }
+        platform.model.advance(by: .seconds(1_800))
+        expect(try await platform.reconciliation.run().differences.map(\.money) == [Money(-70, usd)])
+        platform.model.advance(by: .seconds(isScheduled ? 3_600 : 30 * 86_400))
+        let report = try await isScheduled ? platform.reconciliation.runIfDue() : platform.reconciliation.run()
+        #expect(report?.differences == [])
+        expect(try await platform.balance(.gatewayFees) == -190)
+    }
+
+    @Test func aFailedPayoutIsAnIncidentUnlessItPrecedesTheLedger() async throws {
+        world.chargeForeign(Money(5_000, usd), at: platform.now)
+        world.perform(.failPayout(try #require(world.payOut(usd, at: platform.now))))
+        try await gift()
+        let payout = try #require(world.payOut(usd, at: platform.now))
+        try await platform.reconcile()
+        world.perform(.failPayout(payout))
+        try await platform.reconcile()
+        let incidents = await platform.payments.incidents.open()
+        #expect(incidents.map(\.subject) == [payout])
+        #expect(incidents.allSatisfy { $0.name == "payout-failed" && $0.detail.contains("has been closed") })
+    }
+
+    @Test func aSecondLiveSiteOnTheAccountIsAnIncident() async throws {
+        world.mode = .live
+        let live = CardPlatform(platform.money, world: world)
+        world.chargeForeign(Money(5_000, usd), payment: PaymentID(7), ledger: "former", at: live.now)
+        try await live.take(3_000, key: "card")
+        world.chargeForeign(Money(5_000, usd), at: live.now)
+        try await live.reconcile()
+        expect(await live.payments.incidents.open().isEmpty)
+        world.chargeForeign(Money(5_000, usd), payment: PaymentID(7), ledger: "another", at: live.now)
+        try await live.reconcile()
+        expect(await live.payments.incidents.open().map(\.name) == ["gateway-shared"])
+    }
+
     @Test func overlappingRunsOnAFailingStoreBookEachTransactionOnce() async throws {
         let event = try await gift(100_000).event
         for _ in 0..<40 {

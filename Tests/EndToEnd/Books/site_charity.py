@@ -65,12 +65,14 @@ class SiteCharity:
         self.post(payout + "/pay", {"bankReference": "as by Stripe"}, self.cluster.operator)
 
     def take_money(self, by_hand):
-        """An automatic, a manual and a failed payout, a fee, a refund, a transfer and a deposit."""
+        """Three kinds of payout, other income, a reserve, a fee, a refund, a transfer and a deposit."""
         donation = self.give(100_000)
         before = self.sandbox.balance()
         self.post(f"/v1/donations/{donation}/refunds", {"allocations": [{"eventId": self.cause, "amount": 2_500}]})
         wait_for(lambda: self.sandbox.balance() < before, "the refund")
         self.sandbox.dashboard("fee", currency="usd", amount=200)
+        self.sandbox.dashboard("other-income", currency="usd", amount=40_000)
+        self.sandbox.dashboard("reserve", currency="usd", amount=1_500)
         self.sandbox.dashboard("automatic-payout", currency="usd")
         self.give(30_033)
         self.sandbox.dashboard("payout", currency="usd", amount=10_000)

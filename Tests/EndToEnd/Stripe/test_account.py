@@ -34,6 +34,9 @@ def test_an_unusual_account_is_understood_or_reported(own_host):
     check(sandbox.dashboard("automatic-payout", currency="eur")["amount"] == 7_900, "a payout leaves the minimum")
     check(not findings().keys() & {"gateway-adjustment", "gateway-fees", "gateway-key"}, "that is no incident")
 
+    sandbox.dashboard("fail-payout", payout=sandbox.dashboard("payout", currency="eur")["id"])
+    check("account_closed" in findings().get("payout-failed", ""), "a failed payout is reported with its reason")
+
     sandbox.dashboard("fees", state="standalone")
     give("ideal")
     sandbox.dashboard("fee", currency="eur", amount=300)

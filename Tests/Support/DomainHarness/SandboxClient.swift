@@ -105,18 +105,25 @@ package struct SandboxClient: ExtendedGateway {
             book.payout(id, at: now).map { payout in
                 GatewayPayoutStatus(
                     listing: payout.isReconciled ? .available : payout.isAutomatic ? .inProgress : .unavailable,
-                    arrival: Instant(milliseconds: UInt64(payout.created))
+                    arrival: Instant(milliseconds: UInt64(payout.arrival))
                 )
             }
         }
     }
 
     package func transactions(
-        inPayout id: String,
+        inPayout id: String?,
         after cursor: String?,
         timeout: Duration
     ) async -> GatewayResponse<BalancePage> {
         await read(timeout) { book, now in
+            guard let id else {
+                guard let listed = book.listTransactions(startingAfter: cursor, limit: Self.pageSize, at: now) else {
+                    return nil
+                }
+                let page = listed.items.map { BalanceTransaction($0, in: &book) }
+                return BalancePage(newestFirst: page, hasMore: listed.hasMore)
+            }
             guard let payout = book.payout(id, at: now), payout.isAutomatic else { return nil }
             var listed = book.transactions(in: payout)[...]
             if let cursor { listed = listed.drop { $0.id != cursor }.dropFirst() }

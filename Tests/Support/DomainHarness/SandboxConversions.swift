@@ -135,7 +135,11 @@ extension BalanceTransaction {
             guard let dispute = book.dispute(id, at: 0).map({ GatewayDispute($0) }) else { break }
             (source, intent) = (.dispute(dispute), dispute.intent)
             amount = dispute.movements.first { $0.id == transaction.id }?.amount
-        case .payout(let id), .payoutFailure(let id): source = .payout(id: id)
+        case .payout(let id): source = .payout(id: id)
+        case .payoutFailure(let id):
+            (source, payoutFailure) = (.payout(id: id), book.payout(id, at: 0)?.failure?.message)
+        case .reserve: source = .other(type: "reserved_funds")
+        case .advance: source = .other(type: transaction.amount < 0 ? "advance_funding" : "advance")
         case .fee: source = .fee
         case .topUp: source = .other(type: "topup")
         case .contribution: source = .other(type: "contribution")

@@ -84,7 +84,7 @@ struct BookPeriodView: Sendable {
     }
 
     private static func results(_ summary: BookSummary) -> [Section] {
-        let all = summary.accounts.filter { !$0.account.isAsset && $0.account != .opening }
+        let all = summary.accounts.filter(\.account.isIncomeOrExpense)
         return Set(all.map(\.currency)).sorted().map { currency in
             let accounts = all.filter { $0.currency == currency }
             let sum = BookFigure("Net income", accounts.reduce(0) { $0 - $1.closing }, currency, isSum: true)
@@ -122,4 +122,5 @@ struct BookPeriodView: Sendable {
 
 extension BookAccount {
     fileprivate var isAsset: Bool { isCarried || self == .bank || self == .elsewhere }
+    fileprivate var isIncomeOrExpense: Bool { !isAsset && ![.opening, .conversions, .unassigned].contains(self) }
 }

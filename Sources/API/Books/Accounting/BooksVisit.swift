@@ -55,6 +55,9 @@ extension BookAccount {
         case .giftAid: "Gift Aid"
         case .receivable: "Gift Aid that HMRC owes"
         case .opening: "Before the first day"
+        case .otherIncome: "Other income at Stripe"
+        case .conversions: "Currency conversions"
+        case .unassigned: "Wallets, reserves and unassigned money"
         case .gifts, .tickets, .refunds, .chargebacks: CountText.capital(name)
         }
     }
@@ -65,7 +68,7 @@ extension BookLine.Kind {
         switch self {
         case .giftAid: "Gift Aid"
         case .giftAidPayment: "Gift Aid payment"
-        case .history: account.label
+        case .history, .otherIncome, .unassigned: account.label
         default: CountText.capital(name)
         }
     }

@@ -58,9 +58,10 @@ extension BookAccount {
     fileprivate var path: String {
         switch self {
         case .online, .undeposited, .bank, .elsewhere, .receivable: "assets:" + name
-        case .gifts, .tickets, .refunds, .chargebacks, .adjustments, .giftAid: "income:" + name
+        case .gifts, .tickets, .refunds, .chargebacks, .adjustments, .giftAid, .otherIncome: "income:" + name
         case .fees: "expenses:" + name
-        case .opening: "equity:" + name
+        case .opening, .conversions: "equity:" + name
+        case .unassigned: "liabilities:" + name
         }
     }
 }

@@ -17,6 +17,7 @@ struct StripeStep: ParsableArguments {
     var goLive = false
 
     private static let timeout = Duration.seconds(30)
+    private static let callbackPath = "/v1/gateway/callbacks"
 
     func validate() throws {
         guard stripeUrl?.mayReceiveSecrets != false else {
@@ -60,7 +61,7 @@ struct StripeStep: ParsableArguments {
             }
             if endsRehearsal { try await LiveMove.checkMembers(installation) }
             let known = saved?.isLive == access.isLive ? saved : nil
-            try await connect(&access, to: site + "/v1/gateway/callbacks", known: known, stripe, dialogue)
+            try await connect(&access, to: site + Self.callbackPath, known: known, stripe, dialogue)
         }
         if let saved, saved.isLive != access.isLive, let id = saved.endpoint {
             // Its callbacks would be refused, and reported as a wrong signing secret.
@@ -174,6 +175,12 @@ struct StripeStep: ParsableArguments {
                     + "payments. If it is, create the endpoint there and use --webhook-secret-file."
             )
         }
+        if own == nil, access.isLive, let other = Self.otherSite(among: endpoints.map(\.url), than: url) {
+            dialogue.say(
+                "Warning: This Stripe account also reports to \(other). Two sites on one account both book all of its "
+                    + "payouts. If that site still takes payments, run the set-up again with another account's key."
+            )
+        }
         let response =
             if let own { await stripe.updateWebhookEndpoint(own.id, url: url, timeout: Self.timeout) } else {
                 await stripe.createWebhookEndpoint(url: url, timeout: Self.timeout)
@@ -190,6 +197,10 @@ struct StripeStep: ParsableArguments {
             try Self.value(await stripe.deleteWebhookEndpoint(other.id, timeout: Self.timeout))
         }
         dialogue.say("ok Stripe reports payments to \(url).")
+    }
+
+    private static func otherSite(among endpoints: [String], than own: String) -> Substring? {
+        endpoints.first { $0 != own && $0.hasSuffix(callbackPath) }?.dropLast(callbackPath.count)
     }
 
     private func askSecret(

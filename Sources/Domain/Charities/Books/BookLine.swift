@@ -19,8 +19,15 @@ package enum BookAccount: UInt64, Hashable, Sendable, CaseIterable {
     case giftAid = 11
     /// Gift Aid that is claimed and not yet paid.
     case receivable = 12
-    /// The other side of cheques and cash that became history after their month was closed.
+    /// The other side of cheques and cash that became history after their month was closed, and of the gateway's
+    /// balance before the first payment.
     case opening = 13
+    /// What other systems have taken on the gateway's account.
+    case otherIncome = 20
+    /// Both sides of the gateway's currency conversions.
+    case conversions = 21
+    /// The part of the gateway's balance that is no income, such as wallets, less its reserves.
+    case unassigned = 22
 
     package var name: String { "\(self)" }
 
@@ -44,6 +51,9 @@ package struct BookLine: Record, Hashable {
         case giftAid = 10
         case giftAidPayment = 11
         case history = 12
+        case otherIncome = 20
+        case conversion = 21
+        case unassigned = 22
 
         package var name: String { "\(self)" }
 
@@ -59,6 +69,9 @@ package struct BookLine: Record, Hashable {
             case .adjustment: .adjustments
             case .giftAid: .giftAid
             case .history: .opening
+            case .otherIncome: .otherIncome
+            case .conversion: .conversions
+            case .unassigned: .unassigned
             }
         }
     }

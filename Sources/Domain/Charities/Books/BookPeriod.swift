@@ -85,6 +85,13 @@ package struct BookPeriod: Sendable {
         try await snapshot.donorNames(of: lines.compactMap(\.subject), in: organization)
     }
 
+    /// Saves later readers work. No result depends on these writes, and after one failure the others would only delay.
+    func storeHistories(in database: Database) async {
+        for history in ledger {
+            guard (try? await history.store(in: database, timeout: .seconds(1))) != nil else { break }
+        }
+    }
+
     /// Returns the totals of the lines between ``base`` and the period, and of the period's own.
     func totals() async throws -> (earlier: BookTotals, own: BookTotals) {
         var (earlier, own) = (BookTotals(), BookTotals())

@@ -44,10 +44,7 @@ package struct Books: Sendable {
     package func summary(of selection: Selection) async throws -> BookSummary {
         let snapshot = try await snapshot()
         let period = try await period(selection, snapshot)
-        // The result does not depend on these writes, and after one failure the others would only delay it.
-        for history in period.ledger {
-            guard (try? await history.store(in: services.database, timeout: .seconds(1))) != nil else { break }
-        }
+        await period.storeHistories(in: services.database)
         return try await BookSummary(of: period)
     }
 

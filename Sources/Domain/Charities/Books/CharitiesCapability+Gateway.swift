@@ -6,9 +6,7 @@ internal import DomainLedger
 package import DomainPayments
 package import KVStore
 
-/// The site's charity owns the gateway's account, so the gateway's payouts and account fees are in its books.
-///
-/// Each has a ``Booking``. Those that closed months lack are added up in one more, under the organization's id.
+/// The site's charity owns the gateway's account, so its account `online` follows the gateway's whole balance.
 extension CharitiesCapability: AccountKeeper {
     private static let payoutsPerCommit = 25
 
@@ -54,26 +52,58 @@ extension CharitiesCapability: AccountKeeper {
         }
     }
 
-    /// Skips those that have a booking. It is empty if the adjustment holds its line.
     private static func book(_ items: [GatewayLine], for charity: OrganizationID, in txn: Transaction) async throws {
-        let keeper = try await Bookkeeper(of: charity, in: txn)
-        var closing: ClosedMonth?
-        if let day = keeper.lastClosed {
-            closing = try await txn.record(at: BookKeys.closedMonth(day, of: charity))?.record
+        var book = try await GatewayBook(of: charity, in: txn)
+        for item in items { try await book.addOnce(item.line, as: item.id, madeAt: item.madeAt) }
+        try await book.save()
+    }
+
+    package static func add(_ sums: [AccountSum], for charity: OrganizationID, in txn: Transaction) async throws {
+        let zone = try await txn.bookZone(of: charity)
+        var book = try await GatewayBook(of: charity, in: txn)
+        for sum in sums {
+            let kind: BookLine.Kind =
+                switch sum.kind {
+                case .opening: .history
+                case .otherIncome: .otherIncome
+                case .fee: .fee
+                case .conversion: .conversion
+                case .other: .unassigned
+                }
+            book.addToDay(BookLine(kind, sum.money, in: .online, on: zone.date(at: sum.created)), madeAt: sum.created)
         }
-        var missed: [BookLine] = []
-        for item in items where try await keeper.stored(item.id) == nil {
-            var lines = [item.line]
-            // What happens after a month was closed early is a late entry like any other.
-            if let closing, item.line.date <= closing.lastDay, item.madeAt <= closing.closedAt {
-                var sum = BookLine(item.line.kind, item.line.money, in: .online, on: closing.lastDay)
-                sum.reference = "Adjustment for closed months"
-                missed.append(sum)
-                lines = []
-            }
-            try await keeper.book(lines, as: item.id)
+        try await book.save()
+    }
+
+    /// Books the part of the balance that the ledger holds outside the charity's events, such as in wallets.
+    package static func explain(
+        _ balance: CurrencySums,
+        for charity: OrganizationID,
+        at snapshot: Snapshot,
+        _ services: Services
+    ) async throws {
+        let now = snapshot.timestamp.instant
+        let today = try await snapshot.bookZone(of: charity).date(at: now)
+        let calendar = try await BookCalendar(of: charity, from: today, in: snapshot)
+        // Payouts are booked ahead, as is the rest of a month that was closed early.
+        let period = try await BookPeriod(of: charity, days: today...today.adding(days: 366), calendar, snapshot)
+        await period.storeHistories(in: services.database)
+        var rest = balance
+        for held in try await BookSummary(of: period).accounts where held.account == .online {
+            rest.add(-held.closing, held.currency)
         }
-        if !missed.isEmpty { try await keeper.book((keeper.stored(charity)?.lines ?? []) + missed, as: charity) }
+        let lines = rest.all.map { BookLine(.unassigned, $0, in: .online, on: today) }
+        if lines.isEmpty { return }
+        let revision = try await snapshot.count(at: BookKeys.revision(of: charity))
+        _ = try await services.database.transact { txn in
+            // Another run may have booked the same amounts. If not, the next run does.
+            guard try await txn.siteCharity() == charity,
+                try await txn.count(at: BookKeys.revision(of: charity)) == revision
+            else { return }
+            var book = try await GatewayBook(of: charity, in: txn)
+            for line in lines { book.addToDay(line, madeAt: now) }
+            try await book.save()
+        }
     }
 }
 

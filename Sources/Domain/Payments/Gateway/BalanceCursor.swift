@@ -6,7 +6,8 @@ package import DomainCore
 ///     reading   pages towards the newest
 ///
 /// A transaction can be listed after a newer one. Each pass therefore ends by rewinding to the last transaction that was
-/// older than ``overlap`` when it was read. A wrong clock only widens or narrows that overlap.
+/// older than ``overlap`` when it was read. A wrong clock only widens or narrows that overlap. Reconciliation
+/// finds one that is listed even later through its payout, or through the difference of the balances.
 package struct BalanceCursor: Hashable, Sendable {
     package static let overlap = Duration.seconds(120)
 

@@ -7,7 +7,8 @@ package struct BalanceTransaction: Hashable, Sendable {
     /// By the gateway's clock.
     package var created: Instant
     package var source: Source
-    /// The amount and fee in the account's currency; nil if that cannot be represented as ``Money``.
+    /// The amount and fee in the account's currency; nil if that cannot be represented as ``Money``, or if it
+    /// changes a separate balance, such as a reserve.
     package var settled: SettledAmount?
     /// The gross amount in the payment's currency, negative for a debit. Nil unless the source is a charge, a refund or
     /// a dispute.
@@ -20,6 +21,8 @@ package struct BalanceTransaction: Hashable, Sendable {
     package var payment: PaymentID?
     /// The ledger id in the intent's metadata. Intents of earlier releases have none.
     package var ledger: String?
+    /// Why the bank has refused the payout that this transaction returns.
+    package var payoutFailure: String?
 
     package enum Source: Hashable, Sendable {
         case charge

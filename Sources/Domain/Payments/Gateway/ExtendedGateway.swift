@@ -97,9 +97,11 @@ package protocol ExtendedGateway: PaymentGateway {
 
     /// Returns the transactions of an automatic payout, which may include its own. The newest page comes first.
     ///
-    /// - Parameter cursor: The id of one of them, to continue with older ones.
+    /// - Parameters:
+    ///   - id: Nil for all transactions of the account.
+    ///   - cursor: The id of one of them, to continue with older ones.
     func transactions(
-        inPayout id: String,
+        inPayout id: String?,
         after cursor: String?,
         timeout: Duration
     ) async -> GatewayResponse<BalancePage>

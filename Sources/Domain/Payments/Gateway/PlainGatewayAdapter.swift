@@ -95,7 +95,7 @@ struct PlainGatewayAdapter: ExtendedGateway {
     }
 
     func transactions(
-        inPayout id: String,
+        inPayout id: String?,
         after cursor: String?,
         timeout: Duration
     ) async -> GatewayResponse<BalancePage> {

@@ -23,6 +23,10 @@ package struct GatewayPayout: Record, Hashable {
     package internal(set) var transfers: [UInt64] = []
     /// The last balance transaction that was itemized.
     var cursor: String?
+    /// The failed payout whose list ``cursor`` is in; nil for this payout's own list.
+    var repeating: String?
+    /// The failed payouts whose money this one pays again, and whose lists are still to be read.
+    var toRepeat: [String] = []
     /// Fees that belong to no payment.
     package internal(set) var accountFees: Int64 = 0
     /// The net sum of everything else that belongs to no event, such as top-ups.
@@ -32,6 +36,12 @@ package struct GatewayPayout: Record, Hashable {
     package var unknownFields = UnknownFields()
 
     package var isReturned: Bool { transfers.count > 1 }
+
+    /// Continues with the next list, if there is one.
+    mutating func endList() {
+        repeating = toRepeat.popLast()
+        if repeating == nil { state = .itemized } else { cursor = nil }
+    }
 
     init(_ id: String, _ money: Money, created: Instant) {
         self.id = id
@@ -50,6 +60,8 @@ package struct GatewayPayout: Record, Hashable {
         accountFees = try reader.signed(8)
         unassigned = try reader.signed(9)
         organizations = try reader.signed(10)
+        repeating = try reader.text(ifPresent: 11)
+        toRepeat = try reader.texts(12)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -63,6 +75,8 @@ package struct GatewayPayout: Record, Hashable {
         writer.signed(8, accountFees)
         writer.signed(9, unassigned)
         writer.signed(10, organizations)
+        writer.text(11, repeating)
+        writer.texts(12, toRepeat)
     }
 }
 

@@ -2,9 +2,12 @@ internal import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-/// Divides the transactions of each automatic payout among the events. Nothing is booked.
+/// Divides the transactions of each automatic payout among the events.
 ///
 /// Each commit moves the payout's cursor, so a transaction is counted once, whichever nodes run or crash.
+///
+/// A failed payout is one credit in the next payout's list. Its own list is then read too: that has its gifts, and the
+/// debit that cancels the credit.
 extension Reconciliation {
     /// A commit ends with the transaction that reaches this number. One transaction has at most 101 lines.
     private static let linesPerCommit = 150
@@ -22,7 +25,7 @@ extension Reconciliation {
         guard try await snapshot.state(of: .gatewayPayouts) == .readable else { return true }
         for try await stored in snapshot.all(GatewayPayout.byState, under: GatewayPayoutKeys.payouts(.pending)) {
             var payout = stored.record
-            while payout.state == .pending, let next = try await advance(payout, gateway) {
+            while payout.state == .pending, let next = try await advance(payout, gateway, until: deadline) {
                 if services.now >= deadline { return false }
                 payout = next
             }
@@ -31,7 +34,11 @@ extension Reconciliation {
     }
 
     /// Returns nil if the payout has to wait for a later run.
-    private func advance(_ old: GatewayPayout, _ gateway: any ExtendedGateway) async throws -> GatewayPayout? {
+    private func advance(
+        _ old: GatewayPayout,
+        _ gateway: any ExtendedGateway,
+        until deadline: Instant
+    ) async throws -> GatewayPayout? {
         var payout = old
         if payout.arrival == nil {
             switch await gateway.fetchPayout(payout.id, timeout: Self.requestTimeout) {
@@ -46,14 +53,35 @@ extension Reconciliation {
             if payout.state == .manual { return try await commit([], to: payout, replacing: old) }
         }
         let page = try await gateway.transactions(
-            inPayout: payout.id,
+            inPayout: payout.repeating ?? payout.id,
             after: payout.cursor,
             timeout: Self.requestTimeout
         ).get()
+        // The account's list may have got some of them after the cursor had passed.
+        guard try await enter(page.transactions, until: deadline) else { return old }
         let items = try await items(of: page.transactions.reversed())
         if items.isEmpty, !page.transactions.isEmpty { return nil }
-        if items.count == page.transactions.count, !page.hasMore { payout.state = .itemized }
+        payout.cursor = items.last?.entry.id ?? old.cursor
+        if services.database.level >= .accountSums {
+            let failed = try await failedPayouts(among: page.transactions.suffix(items.count), gateway)
+            payout.toRepeat += failed.filter { $0 != old.id && $0 != old.repeating }
+        }
+        if items.count == page.transactions.count, !page.hasMore { payout.endList() }
         return try await commit(items, to: payout, replacing: old)
+    }
+
+    /// Returns the payouts that some transactions return, if the gateway lists their content.
+    private func failedPayouts(
+        among transactions: ArraySlice<BalanceTransaction>,
+        _ gateway: any ExtendedGateway
+    ) async throws -> [String] {
+        var ids: [String] = []
+        for transaction in transactions where transaction.payoutFailure != nil {
+            guard case .payout(let id) = transaction.source, id != transaction.id else { continue }
+            let status = try await gateway.fetchPayout(id, timeout: Self.requestTimeout).get()
+            if status.listing == .available { ids.append(id) }
+        }
+        return ids
     }
 
     /// Returns nil if another run has changed the payout.
@@ -65,7 +93,6 @@ extension Reconciliation {
         try await services.database.transact { txn in
             guard try await txn.record(at: GatewayPayoutKeys.payout(old.id))?.record == old else { return nil }
             var payout = new
-            payout.cursor = items.last?.entry.id ?? old.cursor
             for item in items where item.entry.source != payout.id {
                 let rest = item.lines.reduce(item.entry.net?.amount ?? 0) { $0 - $1.line.net }
                 if item.entry.kind == .fee { payout.accountFees -= rest } else { payout.unassigned += rest }

@@ -105,6 +105,23 @@ extension Incident.Kind {
         lifetime: .seconds(7 * 86_400)
     )
 
+    static let payoutFailed = Self(
+        "payout-failed",
+        .warning,
+        title: "A payout of the payment gateway did not reach the bank",
+        remedy: "The money is back at the gateway. Correct the bank account in its dashboard, so that payouts resume.",
+        lifetime: .seconds(7 * 86_400)
+    )
+
+    static let gatewayShared = Self(
+        "gateway-shared",
+        .warning,
+        title: "Another Gala site uses the same gateway account",
+        remedy: "Both sites book all of the account's payouts, so do not add their books together. Give the other "
+            + "site an account of its own.",
+        lifetime: .seconds(35 * 86_400)
+    )
+
     package static let gatewayAdjustment = Self(
         "gateway-adjustment",
         .warning,

@@ -8,6 +8,8 @@ struct BalanceBooking {
     private var fee = Fee.due
     /// The other side of an entry of the kind `other`.
     private var account: LedgerAccount.Platform?
+    /// Raised by the commit that writes the entry, unless the transaction precedes the ledger's first payment.
+    var incident: Incident?
 
     /// Whether the ledger has the transaction's fee already.
     enum Fee {
@@ -73,6 +75,7 @@ struct BalanceBooking {
             entry.transfers = transfers.map(\.id)
             if entry.outcome == .suspense { try await updateUnmatchedCharge(in: txn) }
         }
+        if let incident, progress.hasBegun, txn.level >= .incidents { try await txn.raise(incident) }
         progress.totals.add(entry)
         if try await txn.maintains(.accountMovements) { progress.noteBegin(entry) }
         try await GatewayPayout.note(entry, in: txn)

@@ -29,6 +29,8 @@ package struct BalanceEntry: Record, Hashable {
     var transfers: [TransferID] = []
     /// Whether the books of the site's charity have been given its ``AccountMovement``s.
     var isPassedOn = false
+    /// Whether those books have been given its ``AccountSum``s.
+    var isSummed = false
     package var unknownFields = UnknownFields()
 
     /// The raw values are persisted.
@@ -47,7 +49,7 @@ package struct BalanceEntry: Record, Hashable {
         case booked = 1
         /// Made for this ledger, but no payment matches. The money is in `suspense`.
         case suspense = 2
-        /// Made by another system on the same gateway account, or before the first payment. Nothing is booked.
+        /// Made by another system on the same gateway account, or before the first payment. The ledger omits it.
         case foreign = 3
         /// Every run tries it again.
         case waiting = 4
@@ -100,6 +102,7 @@ package struct BalanceEntry: Record, Hashable {
         obstacle = try reader.text(ifPresent: 12)
         transfers = try reader.numbers(13).compactMap { TransferID(checking: $0) }
         isPassedOn = try reader.flag(ifPresent: 14) ?? false
+        isSummed = try reader.flag(ifPresent: 15) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -117,6 +120,7 @@ package struct BalanceEntry: Record, Hashable {
         writer.text(12, obstacle)
         writer.numbers(13, transfers.map(\.rawValue))
         writer.flag(14, isPassedOn ? true : nil)
+        writer.flag(15, isSummed ? true : nil)
     }
 }
 

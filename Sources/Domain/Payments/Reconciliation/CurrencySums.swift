@@ -10,7 +10,7 @@ package struct CurrencySums: Record, Hashable {
 
     package subscript(currency: Currency) -> Int64 { all.first { $0.currency == currency }?.amount ?? 0 }
 
-    mutating func add(_ amount: Int64, _ currency: Currency) {
+    package mutating func add(_ amount: Int64, _ currency: Currency) {
         let sum = max(-Int64.max, Int64(clamping: Int128(self[currency]) + Int128(amount)))
         all.removeAll { $0.currency == currency }
         guard sum != 0 else { return }

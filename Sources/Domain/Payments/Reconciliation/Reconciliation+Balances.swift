@@ -17,7 +17,7 @@ extension Reconciliation {
 
     /// Returns nil if money kept moving.
     func compareBalances(_ gateway: any ExtendedGateway, until deadline: Instant) async throws -> [BalanceComparison]? {
-        var before = try await books()
+        var before = try await books(in: services.database.snapshot())
         for _ in 0..<Self.comparisonAttempts {
             try await retryWaiting(until: deadline)
             let balances = try await gateway.account(timeout: Self.requestTimeout).get().balances
@@ -31,7 +31,7 @@ extension Reconciliation {
                     builtIn: try await BuiltInTopUps(services).total().sums.all
                 )
             }
-            let after = try await books()
+            let after = try await books(in: services.database.snapshot())
             if after == before {
                 await latest.keep(comparedTotals: after.totals)
                 return comparisons
@@ -50,9 +50,19 @@ extension Reconciliation {
             && report.balances.allSatisfy { $0.difference == 0 }
     }
 
-    private func books() async throws -> Books {
-        let (timestamp, balances) = try await LedgerBooks(services).balances()
-        var books = Books(totals: try await progress(in: services.database.snapshot(at: timestamp)).totals)
+    /// Returns the balance that the gateway has unless there is a difference.
+    func expectedBalance(in snapshot: Snapshot) async throws -> CurrencySums {
+        let books = try await books(in: snapshot)
+        var balance = books.clearing
+        for part in [books.totals.foreign, books.totals.converted, books.totals.waiting] { balance.add(part) }
+        let run = try await snapshot.record(ReconciliationRun.self, at: ReconciliationKeys.lastRun)?.record
+        for compared in run?.balances ?? [] { balance.add(-compared.builtIn, compared.gateway.currency) }
+        return balance
+    }
+
+    private func books(in snapshot: Snapshot) async throws -> Books {
+        let balances = try await LedgerBooks(services).balances(at: snapshot.timestamp).balances
+        var books = Books(totals: try await progress(in: snapshot).totals)
         for balance in balances where balance.account == .gatewayClearing {
             books.clearing.add(-(balance.money.amount + balance.held), balance.money.currency)
         }

@@ -5,6 +5,30 @@ internal import KVStore
 
 /// Finds out whose a balance transaction is, and has its payment, refund or dispute book it.
 extension Reconciliation {
+    /// Pairs of transactions that cancel out, because the money stays at the gateway.
+    private static let internalTransfers: Set = [
+        "payout_minimum_balance_hold", "payout_minimum_balance_release", "reserve_hold", "reserve_release",
+        "payment_network_reserve_hold", "payment_network_reserve_release", "reserved_funds", "reserve_transaction",
+        "advance", "advance_funding",
+    ]
+
+    /// Matches a transaction that has no entry yet.
+    func match(_ transaction: BalanceTransaction) async throws -> BalanceBooking {
+        var booking = try await match(BalanceEntry(transaction), source: transaction.source)
+        let entry = booking.entry
+        if let reason = transaction.payoutFailure, let id = entry.source, let money = entry.settled {
+            let detail = "Payout \(id) of \(money.text(in: .english)) has failed. \(reason)"
+            booking.incident = Incident(.payoutFailed, subject: id, detail, at: services.now)
+        }
+        // Rehearsals often share a test account.
+        if entry.kind == .charge, entry.outcome == .foreign, transaction.ledger != nil,
+            payments.ledger.gatewayMode == .live
+        {
+            booking.incident = Incident(.gatewayShared, "It has made transaction \(entry.id).", at: services.now)
+        }
+        return booking
+    }
+
     /// An entry that cannot be booked waits, so that it does not hold up later ones.
     ///
     /// - Parameter source: The transaction's refund or dispute as just listed, or nil to fetch it.
@@ -34,10 +58,7 @@ extension Reconciliation {
         guard case .other(let type) = source, let money = entry.settled else { return BalanceBooking(entry, .foreign) }
         if type == "topup" || type == "topup_reversal" { return BalanceBooking(entry, against: .bank) }
         if type == "contribution" { return BalanceBooking(entry, against: .gatewayFees) }
-        // Each payout's hold has a release of the same amount, so the money stays at the gateway.
-        if type == "payout_minimum_balance_hold" || type == "payout_minimum_balance_release" {
-            return BalanceBooking(entry, .foreign)
-        }
+        if Self.internalTransfers.contains(type) { return BalanceBooking(entry, .foreign) }
         // It concerns a charge that no Gala has made.
         if entry.intent != nil, entry.payment == nil { return BalanceBooking(entry, .foreign) }
         let isBooked = type == "adjustment" && entry.intent == nil

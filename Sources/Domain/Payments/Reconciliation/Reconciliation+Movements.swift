@@ -38,6 +38,17 @@ package protocol AccountKeeper: Capability {
 
     /// Runs after each complete reconciliation.
     static func accountReconciled(of charity: OrganizationID, _ services: Services) async throws
+
+    /// Gets each amount once, in the commit that notes this.
+    static func add(_ sums: [AccountSum], for charity: OrganizationID, in txn: Transaction) async throws
+
+    /// Gets the gateway's balance according to the ledger, at a snapshot in which it has had all movements and sums.
+    static func explain(
+        _ balance: CurrencySums,
+        for charity: OrganizationID,
+        at snapshot: Snapshot,
+        _ services: Services
+    ) async throws
 }
 
 extension Reconciliation {
@@ -118,7 +129,7 @@ extension Reconciliation {
 }
 
 extension BalanceEntry {
-    fileprivate static let toPassOnKey = DomainKey(.accountMovements, in: Bucket(0))
+    static let toPassOnKey = DomainKey(.accountMovements, in: Bucket(0))
 
     static let toPassOn = TableIndex<BalanceEntry>(
         .accountMovements,

@@ -50,9 +50,9 @@ package final class Reconciliation: Sendable {
     /// Books missing transactions, compares the balances, itemizes new payouts, and passes them to the site's charity.
     ///
     /// - Throws: ``DomainError`` `upgrade-not-finished`, ``GatewayUnavailable`` or ``TransactionError``.
-    package func run() async throws -> ReconciliationReport { try await run(comparisonLifetime: .zero) }
+    package func run() async throws -> ReconciliationReport { try await run(comparisonLifetime: .zero, .thorough) }
 
-    private func run(comparisonLifetime: Duration) async throws -> ReconciliationReport {
+    private func run(comparisonLifetime: Duration, _ search: LateSearch) async throws -> ReconciliationReport {
         guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         guard let gateway = payments.gateway?.extended, gateway.isFullFeatured else {
             throw GatewayUnavailable(reason: "This node has no payment gateway to reconcile with: set gateway.url.")
@@ -67,7 +67,12 @@ package final class Reconciliation: Sendable {
             if mode == nil, let report = try await reportUnlessPaid(gateway, until: deadline) { return report }
             let isComplete = try await readToEnd(gateway, until: deadline)
             let isCompared = try await hasComparison(within: comparisonLifetime)
-            let balances = isComplete && !isCompared ? try await compareBalances(gateway, until: deadline) : nil
+            var balances = isComplete && !isCompared ? try await compareBalances(gateway, until: deadline) : nil
+            if balances?.contains(where: { $0.difference != 0 }) == true,
+                try await enterLateTransactions(search, gateway, until: deadline)
+            {
+                balances = try await compareBalances(gateway, until: deadline)
+            }
             try await updateRun { run, now in
                 run.failure = nil
                 if isComplete { run.completedAt = now } else { run.dueAt = nil }
@@ -75,6 +80,7 @@ package final class Reconciliation: Sendable {
             }
             var isDone = isComplete ? try await itemizePayouts(gateway, until: deadline) : false
             if isDone { isDone = try await passOnMovements(gateway, until: deadline) }
+            if isDone { isDone = try await passOnSums(until: deadline) }
             if isComplete, !isDone { try await runSoon() }
             var report = try await report()
             report.hasMore = !isDone
@@ -105,7 +111,7 @@ package final class Reconciliation: Sendable {
             run.dueAt = now.advanced(by: Self.interval)
             return true
         }
-        return isClaimed ? try await run(comparisonLifetime: Self.idleComparisonInterval) : nil
+        return isClaimed ? try await run(comparisonLifetime: Self.idleComparisonInterval, .recent) : nil
     }
 
     /// Makes the next run due now.
@@ -178,7 +184,7 @@ package final class Reconciliation: Sendable {
     }
 
     /// - Returns: Whether all transactions have an entry now.
-    private func enter(_ transactions: [BalanceTransaction], until deadline: Instant) async throws -> Bool {
+    func enter(_ transactions: [BalanceTransaction], until deadline: Instant) async throws -> Bool {
         if transactions.isEmpty { return true }
         let known = try await services.database.snapshot().get(
             transactions.map { ReconciliationKeys.entry($0.id).bytes }
@@ -187,7 +193,7 @@ package final class Reconciliation: Sendable {
         while !left.isEmpty {
             var batch: [BalanceBooking] = []
             while batch.count < Self.batchSize, batch.isEmpty || services.now < deadline, let next = left.popFirst() {
-                batch.append(try await match(BalanceEntry(next), source: next.source))
+                batch.append(try await match(next))
             }
             try await commit(batch)
             if services.now >= deadline { break }

@@ -11,6 +11,7 @@ import PaymentSandbox
 struct Dashboard: Sendable {
     /// The number of payments and of sessions on the page.
     private static let maxRows = 30
+    private static let maxDelaySeconds: Int64 = 90 * 86_400
 
     let journal: GatewayJournal
     let renderer: StripeRenderer
@@ -51,6 +52,13 @@ struct Dashboard: Sendable {
             }
             return names
         }
+        func delay(_ field: String) throws -> Int64 {
+            let seconds = try form.integer(field) ?? 0
+            guard (0...maxDelaySeconds).contains(seconds) else {
+                throw StripeError.invalid(field, "\(field) must be from 0 to \(maxDelaySeconds) seconds.")
+            }
+            return seconds * 1_000
+        }
         let amount = try form.integer("amount")
         switch action {
         case "refund": return .refund(intent: try form.required("intent"), amount: amount, metadata: [:])
@@ -67,6 +75,7 @@ struct Dashboard: Sendable {
         case "automatic-payout":
             let isReconciled = try form["state"] == nil || choice("state", "completed", "in_progress")
             return .payOutAutomatically(currency: try form.currency("currency"), isReconciled: isReconciled)
+        case "instant-payout": return .payOutInstantly(currency: try form.currency("currency"))
         case "reconcile-payout": return .reconcilePayout(try form.required("payout"))
         case "fail-payout": return .failPayout(try form.required("payout"))
         case "fee": return .chargeFee(currency: try form.currency("currency"), amount: amount ?? 0)
@@ -79,6 +88,12 @@ struct Dashboard: Sendable {
         case "top-up": return .topUp(currency: try form.currency("currency"), amount: amount ?? 0)
         case "contribution": return .contribute(currency: try form.currency("currency"), amount: amount ?? 0)
         case "adjustment": return .adjust(currency: try form.currency("currency"), amount: amount ?? 0)
+        case "other-income": return .receiveOtherIncome(currency: try form.currency("currency"), amount: amount ?? 0)
+        case "reserve": return .reserve(currency: try form.currency("currency"), amount: amount ?? 0)
+        case "delays":
+            return try .set(
+                .delays(.init(pending: delay("pending"), listing: delay("listing"), arrival: delay("arrival")))
+            )
         case "account": return .set(.paused(try choice("state", "paused", "active")))
         case "permissions":
             let known = Set(GatewayRoutes.permissions.values).sorted() + [GatewayRoutes.sessionPermission]
@@ -128,6 +143,10 @@ struct Dashboard: Sendable {
         var html = "<section><h2>Account</h2>"
         for (currency, amount) in book.balance(at: now) {
             html += "<p>Balance: <strong>\(SandboxHTML.money(amount, currency))</strong></p>"
+            if case let pending = book.pendingFunds(in: currency), pending != 0 {
+                html += "<p>Of which pending: \(SandboxHTML.money(pending, currency))</p>"
+                html += form("instant-payout", "Send an instant payout", [("currency", currency)])
+            }
             html += form("automatic-payout", "Run the payout schedule", [("currency", currency)])
             html += form("payout", "Pay out to the bank", [("currency", currency)], inputs: [("amount", "Amount")])
         }
@@ -155,6 +174,11 @@ struct Dashboard: Sendable {
         }
         func list(_ names: [String]) -> String { names.isEmpty ? "none" : names.joined(separator: ", ") }
         let money = [("amount", "Sum"), ("currency", "In")]
+        let delays: [(String, String)] = [
+            ("pending", "Seconds pending: \(now.delays.pending / 1_000)"),
+            ("listing", "Seconds until listed: \(now.delays.listing / 1_000)"),
+            ("arrival", "Seconds to the bank: \(now.delays.arrival / 1_000)"),
+        ]
         let forms = [
             button("account", now.isPaused ? ("Resume the account", "active") : ("Pause the account", "paused")),
             form("permissions", "Deny", [], inputs: [("denied", "Denied permissions: \(list(now.denied))")]),
@@ -172,6 +196,8 @@ struct Dashboard: Sendable {
             ),
             form("expire-errors", "Forget stored errors", []), form("top-up", "Top up", [], inputs: money),
             form("contribution", "Contribute", [], inputs: money), form("adjustment", "Adjust", [], inputs: money),
+            form("other-income", "Receive other income", [], inputs: money),
+            form("reserve", "Reserve", [], inputs: money), form("delays", "Set the delays", [], inputs: delays),
         ]
         return "<section><h2>Conditions</h2>\(forms.joined())</section>"
     }

@@ -83,7 +83,7 @@ extension GatewayRoutes {
         let expandsSource = paths.contains { $0.hasPrefix("data.source") }
         let expandsIntent = paths.contains { $0.hasPrefix("data.source.payment_intent") }
         let source = expandsSource ? renderer.source(of: item, expandsIntent: expandsIntent, in: &book) : nil
-        return renderer.transaction(item, source: source)
+        return renderer.transaction(item, source: source, at: book.now)
     }
 
     private func transactions(_ query: Query, _ book: inout SandboxBook, _ now: Int64) -> Page? {

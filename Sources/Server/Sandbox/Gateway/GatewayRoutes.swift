@@ -64,7 +64,7 @@ struct GatewayRoutes: Sendable {
         }
         router.get("/v1/balance") { request, _ in
             try authorize(request)
-            return try await journal.read { book, now in renderer.balance(book.balance(at: now)) }.response()
+            return try await journal.read { book, now in renderer.balance(of: &book, at: now) }.response()
         }
     }
 
@@ -155,9 +155,12 @@ struct GatewayRoutes: Sendable {
     private func create(_ request: Request) async throws -> Response {
         let known = [
             "amount", "currency", "payment_method", "payment_method_data", "payment_method_types", "metadata",
-            "description", "expand", "customer", "setup_future_usage", "statement_descriptor_suffix",
+            "description", "expand", "customer", "setup_future_usage", "statement_descriptor_suffix", "capture_method",
         ]
         let form = try await form(request, known)
+        guard form["capture_method"] ?? "automatic" == "automatic" else {
+            throw StripeError.invalid("capture_method", "The sandbox supports only automatic capture.")
+        }
         guard let amount = try form.integer("amount") else { throw StripeError.missingParameter("amount") }
         let currency = try form.currency("currency")
         guard let source = form["payment_method"] ?? form["payment_method_data[card][token]"] else {

@@ -81,13 +81,15 @@ struct StripeRenderer: Sendable {
 
     func payout(_ payout: SandboxPayout) -> StripeView {
         let reconciliation = payout.isReconciled ? "completed" : payout.isAutomatic ? "in_progress" : "not_applicable"
+        let status = payout.hasFailed ? "failed" : payout.hasArrived ? "paid" : "in_transit"
         return [
             "id": .text(payout.id), "object": "payout", "amount": .number(payout.amount),
-            "arrival_date": .time(payout.created), "automatic": .flag(payout.isAutomatic),
+            "arrival_date": .time(payout.arrival), "automatic": .flag(payout.isAutomatic),
             "created": .time(payout.created),
             "currency": .text(payout.currency), "livemode": .flag(isLive), "method": "standard",
             "reconciliation_status": .text(reconciliation), "source_type": "card",
-            "status": .text(payout.hasFailed ? "failed" : "paid"), "type": "bank_account",
+            "status": .text(status), "type": "bank_account", "failure_code": .optional(payout.failure?.code),
+            "failure_message": .optional(payout.failure?.message),
         ]
     }
 
@@ -143,13 +145,26 @@ struct StripeRenderer: Sendable {
 
     // MARK: Balance
 
-    func balance(_ balances: [(currency: String, amount: Int64)]) -> StripeView {
-        let funds: [StripeView] = balances.map { ["currency": .text($0.currency), "amount": .number($0.amount)] }
-        return ["object": "balance", "available": .list(funds), "pending": .list([]), "livemode": .flag(isLive)]
+    func balance(of book: inout SandboxBook, at now: Int64) -> StripeView {
+        var (available, pending) = ([StripeView](), [StripeView]())
+        for (currency, amount) in book.balance(at: now) {
+            let part = book.pendingFunds(in: currency)
+            available.append(["currency": .text(currency), "amount": .number(amount &- part)])
+            if part != 0 { pending.append(["currency": .text(currency), "amount": .number(part)]) }
+        }
+        return [
+            "object": "balance", "available": .list(available), "pending": .list(pending), "livemode": .flag(isLive),
+        ]
     }
 
-    /// - Parameter expanded: The source, if it is to be expanded.
-    func transaction(_ transaction: SandboxTransaction, source expanded: StripeView? = nil) -> StripeView {
+    /// - Parameters:
+    ///   - expanded: The source, if it is to be expanded.
+    ///   - now: The time of the status; nil for the transaction's creation.
+    func transaction(
+        _ transaction: SandboxTransaction,
+        source expanded: StripeView? = nil,
+        at now: Int64? = nil
+    ) -> StripeView {
         let (type, category, source): (String, String, String?) =
             switch transaction.source {
             case .charge(let id): ("charge", "charge", "ch_\(id)")
@@ -165,18 +180,22 @@ struct StripeRenderer: Sendable {
             case .minimumBalance where transaction.amount < 0:
                 ("payout_minimum_balance_hold", "payout_minimum_balance_hold", nil)
             case .minimumBalance: ("payout_minimum_balance_release", "payout_minimum_balance_release", nil)
+            case .reserve: ("reserved_funds", "risk_reserved_funds", nil)
+            case .advance where transaction.amount < 0: ("advance_funding", "advance_funding", nil)
+            case .advance: ("advance", "advance", nil)
             }
         let fee: StripeView = [
             "amount": .number(transaction.fee), "currency": .text(transaction.currency), "type": "stripe_fee",
         ]
         let fees: [StripeView] = transaction.fee == 0 ? [] : [fee]
         let rate: StripeView = transaction.rate.map { .decimal(Double($0) / 1_000_000) } ?? .null
+        let status = transaction.availableAt > now ?? transaction.created ? "pending" : "available"
         return [
             "id": .text(transaction.id), "object": "balance_transaction", "amount": .number(transaction.amount),
-            "available_on": .time(transaction.created), "created": .time(transaction.created),
+            "available_on": .time(transaction.availableAt), "created": .time(transaction.created),
             "currency": .text(transaction.currency), "exchange_rate": rate, "fee": .number(transaction.fee),
             "fee_details": .list(fees), "net": .number(transaction.amount - transaction.fee),
-            "reporting_category": .text(category), "source": expanded ?? .optional(source), "status": "available",
+            "reporting_category": .text(category), "source": expanded ?? .optional(source), "status": .text(status),
             "type": .text(type),
         ]
     }
@@ -193,7 +212,7 @@ struct StripeRenderer: Sendable {
             return refund(found, intent: expandsIntent ? book.intent(found.intent, at: 0).map { intent($0) } : nil)
         case .dispute(let id): return book.dispute(id, at: 0).map { dispute($0) }
         case .payout(let id), .payoutFailure(let id): return book.payout(id, at: 0).map { payout($0) }
-        case .fee, .adjustment, .topUp, .contribution, .minimumBalance: return nil
+        case .fee, .adjustment, .topUp, .contribution, .minimumBalance, .reserve, .advance: return nil
         }
     }
 

@@ -125,6 +125,36 @@ import Testing
         }
     }
 
+    @Test func aPayoutHasAChargeThatWasListedLateButNoPendingOne() async throws {
+        try await TreasurerScene.run { scene in
+            scene.sandbox.perform(.set(.delays(.init(listing: 3_600_000))))
+            try await scene.give(1_000)
+            scene.sandbox.perform(.set(.delays(.init(pending: 2 * 86_400_000))))
+            try await scene.give(2_000)
+            try await scene.advance(to: "2031-03-10T15:30:00Z")
+            try await scene.reconcile()
+            try await scene.advance(to: "2031-03-11T15:00:00Z")
+            let payout = try scene.runPayoutSchedule()
+            try await scene.reconcile()
+            expect(try await scene.lines(of: payout) == ["gift 1000 10"])
+        }
+    }
+
+    @Test func theNextPayoutHasTheGiftsOfFailedOnes() async throws {
+        try await TreasurerScene.run { scene in
+            for amount in [1_000, 2_000] {
+                try await scene.give(amount)
+                scene.sandbox.perform(.failPayout(try scene.runPayoutSchedule().id))
+            }
+            try await scene.give(4_000)
+            let payout = try scene.runPayoutSchedule()
+            try await scene.reconcile()
+            expect(try await scene.lines(of: payout) == ["gift 1000 10", "gift 2000 20", "gift 4000 40"])
+            let whole = try await scene.get("/gateway-payouts/" + payout.id).json["whole"]
+            #expect(["amount", "unassigned", "unexplained"].map { whole[$0].int } == [6_930, 0, 0])
+        }
+    }
+
     @Test func aManualPayoutShowsTheMovementsSinceThePreviousOne() async throws {
         try await TreasurerScene.run { scene in
             for amount in [1_000, 2_000, 4_000] {

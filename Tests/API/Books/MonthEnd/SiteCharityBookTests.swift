@@ -38,6 +38,91 @@ import Testing
         }
     }
 
+    @Test func heldByStripeIsItsBalancePlusPayoutsOnTheirWay() async throws {
+        try await TreasurerScene.run { scene in
+            let day: Int64 = 86_400_000
+            try await scene.ownSite()
+            scene.sandbox.perform(.set(.delays(.init(pending: 2 * day, arrival: 3 * day))))
+            scene.sandbox.perform(.receiveOtherIncome(currency: "USD", amount: 50_000), at: scene.now)
+            try await scene.runJobs()
+            try await scene.give(10_000)
+            scene.sandbox.perform(.receiveOtherIncome(currency: "USD", amount: 20_000), at: scene.now)
+            scene.sandbox.refundInDashboard(scene.lastIntent, amount: 3_000, at: scene.now)
+            scene.sandbox.perform(.reserve(currency: "USD", amount: 700), at: scene.now)
+            try await scene.advance(to: "2031-03-30T15:00:00Z")
+            try await scene.give(5_000)
+            let payout = try scene.runPayoutSchedule()
+            for _ in 0..<2 { try await scene.reconcile() }
+
+            #expect(payout.amount == 75_500 && scene.gatewayBalances == ["USD": 4_950])
+            let expected = [
+                "assets:online": "804.50 USD", "equity:opening": "-495.00 USD", "expenses:fees": "3.50 USD",
+                "income:gifts": "-150.00 USD", "income:otherIncome": "-170.00 USD",
+                "liabilities:unassigned": "7.00 USD",
+            ]
+            expect(try await Hledger.balances(scene.journal(march)) == expected)
+            expect(try await scene.balances(of: "online", april) == scene.gatewayBalances)
+        }
+    }
+
+    @Test func aConvertedGiftIsHeldInTheGatewaysCurrency() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.ownSite()
+            scene.sandbox.perform(.convert(currency: "USD", to: "EUR", rate: 870_000))
+            try await scene.refund(2_000, of: scene.give(10_055))
+            for _ in 0..<2 { try await scene.reconcile() }
+            #expect(scene.gatewayBalances == ["EUR": 6_921])
+            expect(try await scene.balances(of: "online", march) == scene.gatewayBalances)
+            expect(try await scene.balances(of: "conversions", march) == ["EUR": -6_921, "USD": 7_955])
+            expect(try await scene.balances(of: "unassigned", march) == [:])
+        }
+    }
+
+    @Test func aWalletsMoneyIsUnassignedUntilItIsGiven() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.create("/v1/wallet/top-ups", #"{"amount": 5000, "currency": "USD", "source": "tok_ok"}"#)
+            try await scene.ownSite()
+            _ = try scene.runPayoutSchedule()
+            try await scene.reconcile()
+            expect(try await scene.balances(of: "unassigned", march) == ["USD": -4_950])
+            let gift = """
+                {"allocations": [{"eventId": "\(scene.event)", "amount": 2000}], "currency": "USD", \
+                "source": {"type": "wallet"}}
+                """
+            try await scene.create("/v1/donations", gift)
+            try await scene.reconcile()
+            expect(try await scene.balances(of: "unassigned", march) == ["USD": -2_950])
+            expect(try await scene.balances(of: "online", march) == [:])
+        }
+    }
+
+    @Test func overlappingRunsAddEarlierIncomeOnceAndLeaveClosedMonthsAlone() async throws {
+        try await TreasurerScene.run(isBackfilled: false) { scene in
+            scene.server.backend.level = 5
+            try await scene.backfill()
+            try await scene.create("/v1/wallet/top-ups", #"{"amount": 5000, "currency": "USD", "source": "tok_ok"}"#)
+            try await scene.ownSite()
+            for _ in 0..<30 {
+                scene.sandbox.perform(.receiveOtherIncome(currency: "USD", amount: 1_000), at: scene.now)
+            }
+            _ = try scene.runPayoutSchedule()
+            try await scene.reconcile()
+            try await scene.advance(to: "2031-04-03T15:00:00Z")
+            try await scene.close("2031-03")
+            let closed = try await scene.everything(march)
+            expect(try await scene.balances(of: "online", april) == ["USD": -34_650])
+
+            scene.server.backend.level = 6
+            try await scene.backfill()
+            await withTaskGroup { group in
+                for _ in 0..<3 { group.addTask { _ = try? await scene.server.platform.reconciliation.run() } }
+            }
+            expect(try await scene.everything(march) == closed)
+            expect(try await scene.balances(of: "otherIncome", april) == ["USD": -30_000])
+            expect(try await scene.balances(of: "online", april) == [:])
+        }
+    }
+
     @Test func closedMonthsGetOneAdjustmentThatNetsPayoutsRecordedByHand() async throws {
         try await TreasurerScene.run { scene in
             for amount in [10_000, 20_000] {
@@ -67,5 +152,16 @@ import Testing
 }
 
 extension TreasurerScene {
+    fileprivate var gatewayBalances: [String: Int] {
+        sandbox.with { $0.balance(at: now) }.reduce(into: [:]) { $0[$1.currency] = Int($1.amount) }
+    }
+
+    /// Returns the closing balances that are not zero, by currency.
+    fileprivate func balances(of account: String, _ query: String) async throws -> [String: Int] {
+        let accounts = try await get("/books?" + query).json["accounts"].array ?? []
+        return accounts.filter { $0["account"].string == account && $0["closing"].int != 0 }
+            .reduce(into: [:]) { $0[$1["currency"].string ?? ""] = $1["closing"].int }
+    }
+
     fileprivate func ownSite() async throws { try await client.configure("site.organization", "\"\(organization)\"") }
 }

@@ -141,7 +141,9 @@ struct CardMoneyAudit: Sendable {
                 case .charge(let id): id
                 case .refund(let id), .refundFailure(let id): book.refund(id, at: 0)?.intent
                 case .dispute(let id): book.dispute(id, at: 0)?.intent.id
-                case .payout, .payoutFailure, .fee, .adjustment, .topUp, .contribution, .minimumBalance: nil
+                case .payout, .payoutFailure, .fee, .adjustment, .topUp, .contribution, .minimumBalance, .reserve,
+                    .advance:
+                    nil
                 }
             }
             let isForeign = intent == nil ? !hasBegun : !books.charges.contains { $0.intent.id == intent }

@@ -1,0 +1,67 @@
+internal import DomainCalendar
+internal import DomainCore
+internal import KVStore
+
+/// Writes the lines of the gateway's account in one transaction.
+///
+/// A payout or an account fee has its own ``Booking``, and other amounts share that of their day. Lines that closed
+/// months lack are added up in one more, under the organization's id.
+struct GatewayBook {
+    private struct DayID: Identifier {
+        /// Far below all minted ids.
+        static let first: UInt64 = 1 << 35
+
+        let rawValue: UInt64
+
+        init(_ rawValue: UInt64) { self.rawValue = rawValue }
+    }
+
+    private let charity: OrganizationID
+    private let keeper: Bookkeeper
+    private var closing: ClosedMonth?
+    private var missed: [BookLine] = []
+    private var daily: [CalendarDate: [BookLine]] = [:]
+
+    init(of charity: OrganizationID, in txn: Transaction) async throws {
+        self.charity = charity
+        keeper = try await Bookkeeper(of: charity, in: txn)
+        if let day = keeper.lastClosed {
+            closing = try await txn.record(at: BookKeys.closedMonth(day, of: charity))?.record
+        }
+    }
+
+    /// Skips a line that has a booking. That booking is empty if the adjustment holds the line.
+    mutating func addOnce(_ line: BookLine, as id: TransferID, madeAt: Instant) async throws {
+        guard try await keeper.stored(id) == nil else { return }
+        let adjustment = adjustment(for: line, madeAt: madeAt)
+        if let adjustment { missed.append(adjustment) }
+        try await keeper.book(adjustment == nil ? [line] : [], as: id)
+    }
+
+    mutating func addToDay(_ line: BookLine, madeAt: Instant) {
+        if let adjustment = adjustment(for: line, madeAt: madeAt) {
+            missed.append(adjustment)
+        } else {
+            daily[line.date, default: []].append(line)
+        }
+    }
+
+    func save() async throws {
+        for (day, lines) in daily.sorted(by: { $0.key < $1.key }) {
+            try await append(lines, to: DayID(DayID.first + UInt64(clamping: day.daysSince1970)))
+        }
+        if !missed.isEmpty { try await append(missed, to: charity) }
+    }
+
+    private func append(_ lines: [BookLine], to id: some Identifier) async throws {
+        try await keeper.book((keeper.stored(id)?.lines ?? []) + lines, as: id)
+    }
+
+    /// What happens after a month was closed early is a late entry like any other.
+    private func adjustment(for line: BookLine, madeAt: Instant) -> BookLine? {
+        guard let closing, line.date <= closing.lastDay, madeAt <= closing.closedAt else { return nil }
+        var sum = BookLine(line.kind, line.money, in: .online, on: closing.lastDay)
+        sum.reference = "Adjustment for closed months"
+        return sum
+    }
+}

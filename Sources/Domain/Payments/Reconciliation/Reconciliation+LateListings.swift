@@ -1,0 +1,35 @@
+internal import DomainCore
+internal import KVStore
+
+/// Finds transactions that the gateway listed after the cursor had passed their position.
+///
+/// The search leaves the cursor alone, so new transactions never wait for it.
+extension Reconciliation {
+    struct LateSearch {
+        /// Every scheduled run repeats it while a difference lasts, so a small account must need only one request.
+        static let recent = LateSearch(maxPages: 10, maxAge: .seconds(3 * 86_400))
+        static let thorough = LateSearch(maxPages: 200, maxAge: nil)
+
+        let maxPages: Int
+        let maxAge: Duration?
+    }
+
+    /// Reads the list from its newest transaction backwards, and returns whether there are new entries.
+    func enterLateTransactions(
+        _ search: LateSearch,
+        _ gateway: any ExtendedGateway,
+        until deadline: Instant
+    ) async throws -> Bool {
+        let known = try await progress(in: services.database.snapshot()).totals.count
+        var cursor: String?
+        for _ in 0..<search.maxPages where services.now < deadline {
+            let page = try await gateway.transactions(inPayout: nil, after: cursor, timeout: Self.requestTimeout).get()
+            guard try await enter(page.transactions, until: deadline), page.hasMore,
+                let oldest = page.transactions.first
+            else { break }
+            if let maxAge = search.maxAge, oldest.created.advanced(by: maxAge) < services.now { break }
+            cursor = page.cursor
+        }
+        return try await progress(in: services.database.snapshot()).totals.count > known
+    }
+}
