@@ -1,7 +1,12 @@
 internal import DomainCore
 internal import KVStore
 
+extension FeatureLevel {
+    fileprivate static let restoredMatches: FeatureLevel = 6
+}
+
 /// Matches a settled gift or counts a sponsor's payment, or releases what a refund or a lost dispute has taken from it.
+/// If the bank reverses a lost dispute, that part is matched again.
 ///
 /// The job runs in the event's home, so one worker updates a cause's pledges in batches and donations never contend for
 /// them. A pledge and the shares of its gifts change in one commit.
@@ -11,7 +16,7 @@ struct GiftMatching: Job {
     let transfer: TransferID
     let donation: DonationID
     let donor: UserID
-    /// 0 for the settlement, which alone takes from pledges; otherwise the donation's revision.
+    /// 0 for the settlement; otherwise the donation's revision.
     let revision: UInt64
     /// Operators see the subject, and a transfer's id says nothing about an anonymous donor.
     var subject: UInt64 { transfer.rawValue }
@@ -62,20 +67,24 @@ struct GiftMatching: Job {
     private func apply(_ stored: Stored<Donation>, to pledges: inout CausePledges, in txn: Transaction) async throws {
         guard let leg = stored.record.legs.first(where: { $0.transfer == transfer }) else { return }
         let key = PledgeKeys.gift(transfer, to: event)
+        func claim(_ amount: Int64) -> [MatchedGift.Share] {
+            let givenAt = stored.record.made ?? stored.version.instant
+            return stored.record.options.fulfillsPledge ? pledges.pay(amount) : pledges.take(amount, at: givenAt)
+        }
+        let lost = txn.level >= .restoredMatches ? leg.lost : 0
         if revision == 0 {
-            let (isPayment, givenAt) = (
-                stored.record.options.fulfillsPledge, stored.record.made ?? stored.version.instant
-            )
-            let shares = isPayment ? pledges.pay(leg.matchable) : pledges.take(leg.matchable, at: givenAt)
+            let shares = claim(leg.matchable)
             guard !shares.isEmpty else { return }
             // Another node may have run the job of a newer refund, and found nothing to release.
             txn.check(donationKey.bytes, .hasVersion(stored.version))
-            try txn.insert(MatchedGift(shares, of: stored.record), at: key)
+            try txn.insert(MatchedGift(shares, of: stored.record, lost: lost), at: key)
         } else if var gift = try await txn.record(MatchedGift.self, at: key)?.record,
             gift.revision < stored.record.revision
         {
             gift.revision = stored.record.revision
             pledges.release(&gift, downTo: leg.matchable)
+            if gift.lost > leg.lost { gift.shares += claim(min(gift.lost - leg.lost, leg.matchable - gift.amount)) }
+            gift.lost = lost
             txn.put(gift, at: key)
         }
     }

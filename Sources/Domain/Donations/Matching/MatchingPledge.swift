@@ -137,6 +137,8 @@ struct MatchedGift: Record, Hashable {
     var revision: UInt64
     var shares: [Share]
     let isPayment: Bool
+    /// What lost disputes had taken from the gift at that revision.
+    var lost: Int64
     var unknownFields = UnknownFields()
 
     struct Share: Record, Hashable {
@@ -162,7 +164,8 @@ struct MatchedGift: Record, Hashable {
 
     var amount: Int64 { shares.reduce(0) { $0 + $1.amount } }
 
-    init(_ shares: [Share], of donation: Donation) {
+    init(_ shares: [Share], of donation: Donation, lost: Int64) {
+        self.lost = lost
         self.donation = donation.id
         donor = donation.donor
         revision = donation.revision
@@ -176,6 +179,7 @@ struct MatchedGift: Record, Hashable {
         donor = try reader.id(3)
         revision = try reader.number(4)
         isPayment = try reader.flag(ifPresent: 5) ?? false
+        lost = try reader.signed(ifPresent: 6) ?? 0
     }
 
     func write(to writer: inout RecordWriter) {
@@ -184,6 +188,7 @@ struct MatchedGift: Record, Hashable {
         writer.id(3, donor)
         writer.number(4, revision)
         writer.flag(5, isPayment ? true : nil)
+        writer.signed(6, lost == 0 ? nil : lost)
     }
 }
 

@@ -115,6 +115,13 @@ extension CheckoutScene {
             for _ in 0..<2 { try await disputes.heard(ofDispute: dispute) }
             try await scene.pass(4, steps: 2)
             expect(try await scene.matched() == 0)
+
+            // Another gift has used the older pledge by the time that the bank reverses its decision.
+            try await scene.donate(600, key: "b")
+            scene.world.win(dispute: dispute)
+            for _ in 0..<2 { try await disputes.heard(ofDispute: dispute) }
+            try await scene.pass(4, steps: 2)
+            expect(try await [scene.get(older)["matched"].int, scene.get(newer)["matched"].int] == [600, 1_000])
         }
     }
 
