@@ -163,6 +163,8 @@ struct Serve: AsyncParsableCommand {
     var securityDeclinesPerUser: String?
     @Option(help: ArgumentHelp("Declined cards per client address in 10 minutes.", valueName: "number"))
     var securityDeclinesPerAddress: String?
+    @Option(help: ArgumentHelp("The rules for sensitive actions: basic or strict.", valueName: "word"))
+    var securityStaffLogins: String?
     @Option(help: ArgumentHelp("Common passwords in the API: allow or refuse.", valueName: "word"))
     var securityCommonPasswords: String?
     @Option(help: ArgumentHelp("The second factor: optional, or required for admins.", valueName: "word"))
@@ -246,6 +248,7 @@ struct Serve: AsyncParsableCommand {
             .securityOperatorLogin: securityOperatorLogin,
             .securityDeclinesPerUser: securityDeclinesPerUser,
             .securityDeclinesPerAddress: securityDeclinesPerAddress,
+            .securityStaffLogins: securityStaffLogins,
             .securityCommonPasswords: securityCommonPasswords,
             .securitySecondFactor: securitySecondFactor,
             .notificationsUnconfirmedPerDay: notificationsUnconfirmedPerDay,

@@ -74,7 +74,7 @@ extension Server {
         let siteServices: [any Service] =
             siteGuard.map { [$0] } ?? [LedgerMonitor(money, logger: Logger(label: "gala")), MailSetupMonitor(money)]
         let background: [any Service] = [
-            LeaseKeeper(source: ids), users.revocations,
+            LeaseKeeper(source: ids), users.revocations, users.securityLog,
             ConfigurationService(follower: money.configurationFollower, node: configuration.nodeID),
             money.maintenance, AfterConfiguration(follower: money.configurationFollower, service: money.work),
             money.backupMonitor, NamespaceRunner(service: money.namespaces),

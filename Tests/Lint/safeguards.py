@@ -93,7 +93,7 @@ def check_payouts(domain: dict[Path, str]) -> Iterator[str]:
             yield f"{name} pays out without assessing the risks"
     declaration = next(code for code in domain.values() if "struct PayoutRisk:" in code)
     reasons = re.findall(r'case (\w+) = "([a-z-]+)"', declaration.partition("enum Reason")[2].partition("}")[0])
-    suites = ("PayoutRiskTests", "PayoutOverrideTests", "LostPaymentTests")
+    suites = ("PayoutRiskTests", "PayoutOverrideTests", "LostPaymentTests", "StaffLoginTests")
     tests = "".join(without_comments(next((ROOT / "Tests").rglob(f"{suite}.swift")).read_text()) for suite in suites)
     manual = (ROOT / "docs/api/refunds-and-payouts.md").read_text()
     if not reasons:

@@ -52,6 +52,7 @@ public struct HTTPService: Service {
     ) {
         self.options = options
         self.logger = logger
+        sessions.securityLog.write(to: logger)
         incidents = platform?.incidents
         self.onServing = onServing
         let metrics = platform?.requestMetrics ?? RequestMetrics()
@@ -123,13 +124,13 @@ public struct HTTPService: Service {
         let authentication = sessions.authentication.admittingGuests(to: declared.routes)
         let table = RouteTable(middleware: middleware)
         let router = table.root
-        let authenticated = router.adding(authentication, users, ProblemMiddleware())
+        let authenticated = router.adding(authentication, users, LoginScope(sessions))
         let admins = authenticated.adding(RequiredRole(role: .admin))
         ClusterRoutes(inspector: inspector, cluster: operations, bodies: bodies, platform: platform).add(to: admins)
         let keys = KeyValueRoutes(store: store, database: database, bodies: bodies, writeTimeout: options.writeTimeout)
         keys.add(to: admins)
         if let database { TransactionRoutes(database: database, keys: keys, bodies: bodies).add(to: admins) }
-        let open = router.adding(OptionalAuthentication(required: authentication), users, ProblemMiddleware())
+        let open = router.adding(OptionalAuthentication(required: authentication), users, LoginScope(sessions))
         platform?.add(operators: admins)
         let health = HealthRoutes(
             cluster: inspector,

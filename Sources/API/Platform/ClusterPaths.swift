@@ -6,7 +6,7 @@ package enum ClusterPaths {
     private static let trees = [
         "/v1/kv", "/v1/kv-transactions", "/v1/namespaces", "/v1/api-keys", "/v1/cluster", "/v1/config", "/v1/jobs",
         "/v1/backup", "/v1/restore", "/v1/verify", "/v1/sessions", "/v1/users/me/second-factor",
-        "/.well-known/jwks.json", "/livez", "/readyz", "/metrics", "/docs",
+        "/.well-known/jwks.json", "/livez", "/readyz", "/metrics", "/docs", "/v1/security-log", "/console/security-log",
         "/sign-in", "/sign-out", "/me/password", "/me/sessions", "/me/second-factor", "/manifest.webmanifest",
         "/console/namespaces", "/console/cluster", "/console/live", "/console/nodes", "/console/jobs",
         "/console/settings", "/console/checks",

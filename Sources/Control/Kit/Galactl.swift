@@ -32,7 +32,7 @@ struct Galactl: AsyncParsableCommand {
             NamespaceCommands.self, APIKeyCommands.self,
             UserCommands.self, JobCommands.self, ConfigCommands.self, CertificateCommands.self, UpgradeCommands.self,
             Doctor.self, Verify.self, LedgerCommands.self, PayoutCommands.self, DebtCommands.self, EventCommands.self,
-            OrganizerCommands.self,
+            OrganizerCommands.self, SecurityLogCommand.self,
             MailCommands.self, Inbound.self, BackupCommands.self, ClockCommands.self,
         ]
     )

@@ -46,7 +46,7 @@ package struct APIKeys: Sendable {
                 try await txn.recordAction(of: actor.user, for: organization)
             }
             try await txn.insert(key)
-            try await record(.keyCreated, of: key, by: actor, txn)
+            try await record(.apiKeyCreated, of: key, by: actor, txn)
             return key
         }
         return Issued(key: created.value, secret: secret.text)
@@ -75,7 +75,7 @@ package struct APIKeys: Sendable {
             let key = try await key(id, actor, txn)
             try await txn.remove(key)
             try await RevocationLog.append(revocation, txn)
-            try await record(.keyRevoked, of: key, by: actor, txn)
+            try await record(.apiKeyRevoked, of: key, by: actor, txn)
         }
         return revocation
     }
@@ -124,9 +124,14 @@ package struct APIKeys: Sendable {
         guard try await view.displayName(of: id) != nil else { throw DomainError.notFound }
     }
 
-    private func record(_ action: ActivityAction, of key: APIKey, by actor: Actor, _ txn: Transaction) async throws {
-        guard let id = key.organization else { return }
-        try await services.recordActivity(action, by: actor.user, for: id, subject: key.id.rawValue, in: txn)
+    private func record(_ action: SensitiveAction, of key: APIKey, by actor: Actor, _ txn: Transaction) async throws {
+        try await services.recordSensitive(
+            action,
+            by: actor.user,
+            for: key.organization,
+            subject: key.id.rawValue,
+            in: txn
+        )
     }
 
     // MARK: Checking
@@ -201,11 +206,6 @@ extension RecordView {
         guard let organization = key.organization, try await userExists(key.creator) else { return nil }
         return try await presentRole(of: key.creator, in: organization)
     }
-}
-
-extension ActivityAction {
-    fileprivate static let keyCreated = ActivityAction("api-key-created", "created an API key")
-    fileprivate static let keyRevoked = ActivityAction("api-key-revoked", "revoked an API key")
 }
 
 extension DomainError {

@@ -32,7 +32,7 @@ extension Table {
 extension AccountsCapability {
     package static let tables: [any DeclaredTables] = [
         User.table, Membership.table, UserBlock.table, PrivateProfiles.table, HiddenOrganization.table,
-        StorageCharge.files, StorageCharge.sums, SiteOwners.table,
+        StorageCharge.files, StorageCharge.sums, SiteOwners.table, SecurityEntry.table,
         TableDeclaration(
             .credentials,
             "credentials",

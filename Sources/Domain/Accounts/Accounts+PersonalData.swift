@@ -3,7 +3,7 @@ package import KVStore
 
 extension AccountsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] =
-        account + addressesAndSecondFactor + organizations + PrivateProfiles.personalData
+        account + addressesAndSecondFactor + organizations + PrivateProfiles.personalData + SecurityLog.personalData
 
     private static let account: [PersonalDataPart] = [
         .export("profile", at: DomainKey.user) { (user: User) in

@@ -24,6 +24,11 @@ extension RecordView {
         try await record(at: .credentials(user))?.record
     }
 
+    func activeFactor(of user: UserID) async throws(TransactionError) -> SecondFactor? {
+        let factor = try await record(SecondFactor.self, at: SecondFactor.key(of: user))?.record
+        return factor?.isActive == true ? factor : nil
+    }
+
     package func block(of user: UserID) async throws(TransactionError) -> Stored<UserBlock>? {
         try await record(at: UserBlock.key(user))
     }

@@ -193,7 +193,8 @@ package struct OrganizationProfiles: Sendable {
             try await services.requireOwner(of: id, actor, txn)
             let key = SavedBankAccount.key(id)
             guard try await txn.record(SavedBankAccount.self, at: key)?.record.account != account else { return }
-            try await services.recordActivity(.bankAccountChanged, by: actor.user, for: id, in: txn)
+            let action: SensitiveAction = account == nil ? .bankAccountRemoved : .bankAccountChanged
+            try await services.recordSensitive(action, by: actor.user, for: id, in: txn)
             guard let account else { return txn.delete(key) }
             txn.put(SavedBankAccount(account, savedAt: try await txn.now()), at: key)
             let name = try await txn.organization(id)?.name ?? ""
@@ -212,7 +213,6 @@ package struct OrganizationProfiles: Sendable {
 extension ActivityAction {
     fileprivate static let profileChanged = ActivityAction("profile-changed", "changed the profile")
     fileprivate static let logoChanged = ActivityAction("logo-changed", "changed the logo")
-    fileprivate static let bankAccountChanged = ActivityAction("bank-account-changed", "changed the bank account")
 }
 
 extension DomainError {

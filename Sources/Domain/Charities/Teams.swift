@@ -33,6 +33,13 @@ package struct Teams: Sendable {
         return zip(all, people).map { Member(membership: $0, name: $1.name) }
     }
 
+    /// Returns whether owners and managers need a second factor. Requires a member.
+    package func requiresSecondFactor(_ id: OrganizationID, _ actor: Actor) async throws -> Bool {
+        let snapshot = try await services.database.snapshot()
+        try await services.require(.member, in: id, actor, snapshot)
+        return try await snapshot.organization(id)?.requiresSecondFactor == true
+    }
+
     // MARK: Invitations
 
     /// Invites somebody by mail. It replaces an open invitation to the same address. Requires an owner.
@@ -59,7 +66,7 @@ package struct Teams: Sendable {
             let new = TeamInvitation(number, to: id, email: email, role: role, by: actor, secret: secret, at: now)
             try await txn.insert(new)
             try txn.schedule(TeamInvitationJob(new, isExpiry: false), at: Home(of: id), due: services.now)
-            try await services.recordActivity(
+            try await services.recordSensitive(
                 .invited(role),
                 by: actor.user,
                 for: id,
@@ -130,7 +137,7 @@ package struct Teams: Sendable {
                 .admit(actor.user, as: invitation.role, to: id, invitedBy: invitation.inviter, txn)
             try await txn.remove(invitation)
             let subject = invitation.id.rawValue
-            try await services.recordActivity(.joined(member.role), by: actor.user, for: id, subject: subject, in: txn)
+            try await services.recordSensitive(.joined(member.role), by: actor.user, for: id, subject: subject, in: txn)
             return answer(member)
         }
     }
@@ -182,14 +189,6 @@ package struct Teams: Sendable {
 
 extension ActivityAction {
     fileprivate static let withdrawn = ActivityAction("invitation-withdrawn", "withdrew an invitation")
-
-    fileprivate static func invited(_ role: OrganizationRole) -> ActivityAction {
-        ActivityAction("invitation-sent", "invited somebody as \(role.title)")
-    }
-
-    fileprivate static func joined(_ role: OrganizationRole) -> ActivityAction {
-        ActivityAction("invitation-accepted", "joined the team as \(role.title)")
-    }
 }
 
 extension DomainError {

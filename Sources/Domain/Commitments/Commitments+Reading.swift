@@ -80,6 +80,14 @@ extension Commitments {
         return try await snapshot.commitmentStatements(of: id)
     }
 
+    /// Like ``statements(of:for:)``, and records the export.
+    package func export(of id: EventID, for user: UserID) async throws -> [CommitmentStatement] {
+        let snapshot = try await services.database.snapshot()
+        let found = try await event(id, for: user, as: .organizer, in: snapshot)
+        try await services.recordSensitive(.commitmentsExported, by: user, for: found.organizationID, event: id)
+        return try await snapshot.commitmentStatements(of: id)
+    }
+
     /// For organizers.
     package func statement(of id: PromiserID, at event: EventID, for user: UserID) async throws -> CommitmentStatement {
         let snapshot = try await services.database.snapshot()

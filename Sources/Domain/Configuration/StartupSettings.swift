@@ -49,7 +49,7 @@ package enum StartupSettings {
         ),
         Group(names: ["site.enabled"], reason: "It decides which routes and pages a node has."),
         Group(
-            names: ["security.secondFactor"],
+            names: ["security.secondFactor", "security.staffLogins"],
             reason: "Turning it on could lock administrators out, and a stolen session must not turn it off."
         ),
     ]

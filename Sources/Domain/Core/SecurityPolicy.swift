@@ -13,6 +13,8 @@ package struct SecurityPolicy: Hashable, Sendable {
     @Adjustable package var refusesCommonPasswords = false
     /// Whether admins need a second factor to sign in and to approve payouts.
     package var requiresAdminSecondFactor = false
+    /// Whether sensitive actions need a recent login, new rights wait a day, and sessions of staff end after a day.
+    package var hasStrictStaffLogins = false
     /// Whether only approved organizers appear on the start page and in its search.
     @Adjustable package var listsApprovedOnly = false
     /// Whether `/metrics` requires an operator's token.

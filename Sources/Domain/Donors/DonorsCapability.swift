@@ -94,8 +94,6 @@ extension RequestSubject.Kind {
 }
 
 extension ActivityAction {
-    static let giftsExported = ActivityAction("gifts-exported", "exported the list of gifts")
-    static let donorsExported = ActivityAction("donors-exported", "exported the list of donors")
     static let offlineGiftRecorded = ActivityAction("offline-gift-recorded", "recorded an offline gift")
     static let contactDeleted = ActivityAction("contact-deleted", "deleted a contact")
     static let giftsImported = ActivityAction("gifts-imported", "imported gifts")

@@ -77,6 +77,7 @@ public struct Notifications: Sendable {
                 PasswordResetGranted.handler(notifier, secrets, services.database), PasswordResetCleanup.handler(),
                 WebhookDispatch.handler(encoder.webhooks), WebhookDisabled.handler(),
                 WebhookDisabledNotification.handler(notifier),
+                SecurityChange.handler(),
                 RoleChanged.handler(), OwnersFanOut.handler(), MembersFanOut.handler(), IncidentRaised.handler(),
                 OwnerNotification.handler(notifier, templates),
                 MailAdmitter(notifier: notifier, templates: templates).handler, MailNotQueued.handler(templates),

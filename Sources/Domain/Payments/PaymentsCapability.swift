@@ -28,6 +28,7 @@ package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
         registry.add(refunds, jobHandlers: refunds.handlers)
         var payouts = Payouts(services, organizers: organizers, capabilities: registry.capabilities)
         payouts.ledger = payments.ledger
+        payouts.isStrict = registry[SecurityPolicy.self].hasStrictStaffLogins
         registry.add(payouts, jobHandlers: payouts.handlers)
         registry.add(Disputes(services, payments: payments))
         let disputes = registry[Disputes.self]

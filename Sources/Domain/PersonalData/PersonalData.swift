@@ -71,6 +71,7 @@ package struct PersonalData: Sendable {
     package func export(of user: UserID, for reader: UserID) async throws -> Export {
         let snapshot = try await services.database.snapshot()
         guard try await snapshot.userExists(user) else { throw DomainError.notFound }
+        if reader != user { try await services.recordSensitive(.userExported, by: reader, subject: user.rawValue) }
         var concealed: Set<UInt64> = []
         for find in concealments where reader != user { concealed.formUnion(try await find(user, snapshot)) }
         return Export(
@@ -123,6 +124,11 @@ package struct PersonalData: Sendable {
             }
             // A guest user who has appeared since the snapshot was not checked.
             guard try await txn.guestUsers(of: user) == guests else { throw TransactionError.overloaded }
+            if passwordHash != nil {
+                try await services.recordSensitive(.accountDeleted, by: user, in: txn)
+            } else if !requester.isGuest {
+                try await services.recordSensitive(.userErased, by: requester, subject: user.rawValue, in: txn)
+            }
             let addresses = try await txn.confirmedAddresses(of: user)
             for change in changes { try await change(txn) }
             var (erasure, revocation) = try await Accounts.remove(user, by: requester, passwordHash: passwordHash, txn)

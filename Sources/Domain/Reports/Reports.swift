@@ -173,7 +173,14 @@ package final class Reports: Sendable {
     package func file(of id: ReportID, for user: UserID) async throws -> ReportFile {
         let report = try await report(id, for: user).report.record
         switch report.status {
-        case .ready: return ReportFile(report: report, database: services.database)
+        case .ready:
+            try await services.recordSensitive(
+                .reportExported,
+                by: user,
+                for: report.organization,
+                subject: id.rawValue
+            )
+            return ReportFile(report: report, database: services.database)
         case .expired: throw DomainError(.gone, "expired", "The report has expired. Request it again.")
         case .failed: throw DomainError(.conflict, "not-ready", "The report has failed, and has no file.")
         case .queued, .running: throw DomainError(.conflict, "not-ready", "The report is \(report.status.name).")

@@ -45,7 +45,12 @@ extension RecordView {
 
     /// Returns the organizations for which a user can raise cases, other than their personal one.
     package func supportOrganizations(of user: UserID) async throws(TransactionError) -> [OrganizationID] {
-        try await memberships(of: user).filter { $0.role >= .manager }.map(\.organization)
+        var managed: [OrganizationID] = []
+        for membership in try await memberships(of: user) where membership.role >= .manager {
+            let id = membership.organization
+            if try await ActingLogin.current?.withholdsRole(of: user, in: id, self) != true { managed.append(id) }
+        }
+        return managed
     }
 }
 

@@ -66,6 +66,7 @@ enum SettingName: String, CaseIterable {
     case securityOperatorLogin = "security.operatorLogin"
     case securityDeclinesPerUser = "security.declinesPerUser"
     case securityDeclinesPerAddress = "security.declinesPerAddress"
+    case securityStaffLogins = "security.staffLogins"
     case securityCommonPasswords = "security.commonPasswords"
     case securitySecondFactor = "security.secondFactor"
     case notificationsUnconfirmedPerDay = "notifications.unconfirmedPerDay"

@@ -8,6 +8,7 @@ extension SettingsValidator {
         policy.knowsClientAddresses = settings.value(.httpTrustedProxies) != nil
         policy.unconfirmedPerDay =
             int(.notificationsUnconfirmedPerDay, in: 0...1_000_000, or: policy.unconfirmedPerDay) ?? 0
+        policy.hasStrictStaffLogins = isSet(.securityStaffLogins, to: "strict", default: "basic")
         policy.refusesCommonPasswords = isSet(.securityCommonPasswords, to: "refuse", default: "allow")
         policy.requiresAdminSecondFactor = isSet(.securitySecondFactor, to: "admins", default: "optional")
         policy.listsApprovedOnly = isSet(.eventsListing, to: "approved", default: "all")

@@ -132,7 +132,7 @@ import Testing
             #expect(setup.headers[.cacheControl] == "no-store" && setup.html.contains("<svg xmlns"))
             let secret = String(try #require(setup.html.firstMatch(of: #/secret=([A-Z2-7]{32})/#)).1)
             let codes = try await browser.send(setup.form(), ["code": site.code(secret)])
-            #expect(codes.text.matches(of: #/[A-Z2-7]{4}(-[A-Z2-7]{4}){3}/#).count == 10)
+            #expect(codes.text.matches(of: #/[A-Z2-7]{4}(-[A-Z2-7]{4}){5}/#).count == 10)
             expect(try await browser.open("/console").status == 200)
 
             try await site.advance(seconds: 30)

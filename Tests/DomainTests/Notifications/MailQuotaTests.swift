@@ -39,11 +39,12 @@ import Testing
         // Anybody can cause it by typing an address, and the limit of that address applies.
         ([.visitor], ["password-reset", "payment-declined", "confirm-tickets"]),
         // It goes to the site's admins.
-        ([.recipient], ["incident", "user-erased"]),
+        ([.recipient], ["incident", "user-erased", "site-security-change"]),
         // It goes to members who have accepted. Mail to an invited owner counts against the inviter.
         (
             [.recipient],
             [
+                "organization-security-change",
                 "manager-added", "owner-added", "owner-removed", "role-ended", "webhook-added", "webhook-paused",
                 "webhook-disabled", "bank-account-changed", "payout-requested", "payout-paid", "payout-stopped",
                 "payment-disputed", "event-hidden", "event-shown", "organization-hidden", "organization-shown",

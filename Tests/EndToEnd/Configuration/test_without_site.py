@@ -16,7 +16,7 @@ def test_a_cluster_runs_without_the_site_until_it_has_a_payment(own_host):
     cluster.run("galactl verify")
     findings = json.loads(cluster.run("galactl doctor --output json").stdout)
     warnings = {finding["text"].partition(":")[0] for finding in findings if finding["isWarning"]}
-    assert warnings <= {"backup", "common-passwords", "metrics", "operator-login", "second-factor"}
+    assert warnings <= {"backup", "common-passwords", "metrics", "operator-login", "second-factor", "staff-logins"}
 
     node.stop()
     node.start("--site-enabled", "true")

@@ -80,7 +80,7 @@ def test_the_checklist_leads_to_the_first_gift(host: Host) -> None:
     output = cluster.galactl("doctor", "--strict", code=1).output
     warned = set(re.findall(r"^warn +\S+ +([a-z-]+):", output, re.MULTILINE))
     expected = {"site", "client-addresses", "metrics", "mode", "mail", "second-factor", "backup", "site-owner"}
-    expected.add("operator-login")
+    expected |= {"operator-login", "staff-logins"}
     check(warned == expected, "with --strict it fails, and names the missing steps", output)
     cluster.kill()
 

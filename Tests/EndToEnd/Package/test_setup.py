@@ -2,6 +2,7 @@
 
   one     at a terminal, each wrong answer is explained at once; the printed link leads to a listed cause, and a guest's
           gift brings the charity's receipt; a repetition changes nothing; going live survives an interruption
+          an owner's password changes no bank account; a promotion is mailed and logged; a lost phone is replaced
   without the site, it asks for no mail server or Stripe key
   backups two destinations run side by side and are drilled; a bucket's rules are checked; a former one is not expected
   three   a cluster goes live through options and the file for the other nodes
@@ -22,6 +23,7 @@ from harness import PASSWORD, ROOT, check, eventually, profile, say
 from harness.browser import Browser, launch_options
 from machine import Machine, Network, base_system, do, form_cluster, install
 from node_api import Site
+from Pages.staff_logins import StrictSite, check_staff_logins
 from Pages.steps import GOOD, enter_card
 from playwright.sync_api import sync_playwright
 from server import (
@@ -202,6 +204,17 @@ def give(visitor, machine, host, address):
     return mail.get_body(["plain"]).get_content() + text
 
 
+def check_staff(visitor, machine, charity):
+    site = StrictSite(
+        visitor=visitor,
+        galactl=lambda arguments: do(machine, "galactl " + arguments),
+        subjects=lambda address: [mail["Subject"] for mail in mails(machine, address)],
+        admin_email=EMAIL,
+        home=f"/organizations/{charity}",
+    )
+    check_staff_logins(site)
+
+
 def expect_refusal(machine, options, explanation):
     before = files(machine)
     result = machine.call(f"galactl setup {options}")
@@ -237,6 +250,7 @@ def test_one_server(own_host, base, package):
             open_site(visitor, site, link)
             check("TEST" in give(visitor, machine, own_host, "trial@example.test"), "and marked as a test")
             [cause] = [event["id"] for event in site.ask("GET", "/v1/events")["items"]]
+            check_staff(visitor, machine, site.ask("GET", f"/v1/events/{cause}")["organizationId"])
 
             before = (files(machine), endpoints(machine, "test"))
             assert "token=" not in do(machine, "galactl setup")

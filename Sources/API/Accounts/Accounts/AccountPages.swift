@@ -273,6 +273,7 @@ struct AccountPages: PageGroup {
     @Sendable private func changePassword(_ call: PageCall) async throws -> PageReply {
         let (user, session) = try call.session()
         let change = try call.read(PasswordChange.read)
+        try await sessions.refuseSiteName(asPassword: change.new, at: "/new")
         do {
             try await sessions.changePassword(
                 of: user,

@@ -25,6 +25,8 @@ extension AccountsCapability: NoticeLinkProvider {
         switch subject.type {
         case "user", "email-change", "password-reset": MenuEntry.settings.path
         case "organization": "/organize"
+        case "activity": "/organizations/\(subject.id)/activity"
+        case "security-log": "/console/security-log"
         case "quota": "/me/quotas"
         default: nil
         }

@@ -26,6 +26,7 @@ struct SignInPages: PageGroup {
         [
             PageRoute("/sign-in", keeping: ["next", "username"], show: showSignIn, send: signIn),
             PageRoute("/sign-in/code", show: Self.showCode, send: checkCode),
+            LoginConfirmation(sessions).route,
             PageRoute("/sign-up", keeping: ["next", "username", "name", "email"], show: showSignUp, send: signUp),
             PageRoute(sendingTo: "/sign-out", for: .everybody, signOut),
             PageRoute("/forgot-password", keeping: ["username"], show: showForgotten, send: sendLink),
@@ -109,7 +110,9 @@ struct SignInPages: PageGroup {
         let code = try call.read { $0.required("code", tr("Code"), .bytes(1...64)) }
         var form = call.form
         do {
-            return try await enter(sessions.sessions.open(ticket: form.text("ticket") ?? "", code: code), as: "", call)
+            let ticket = form.text("ticket") ?? ""
+            let session = try await sessions.sessions.open(ticket: ticket, code: code, address: call.address)
+            return try await enter(session, as: "", call)
         } catch let problem as Problem where problem.matches(.wrongCode) {
             form.refuse("code", tr("Code"), tr("This code is wrong or was already used. Please try the next one."))
             throw FormRejection(form: form, status: 401)
@@ -158,6 +161,7 @@ struct SignInPages: PageGroup {
         let applicant = try call.read(Applicant.read)
         let allowance = signUpRate.take(ClientNetwork.name(of: call.address))
         guard allowance.isGranted else { throw Problem.rateLimited(allowance) }
+        try await sessions.sessions.refuseSiteName(asPassword: applicant.password, at: "/password")
         do {
             _ = try await call.runIdempotent {
                 try await signUps.signUp(
@@ -197,7 +201,7 @@ struct SignInPages: PageGroup {
     // MARK: Sign-out
 
     @Sendable private func signOut(_ call: PageCall) async throws -> PageReply {
-        if let (user, session) = try? call.session() { try await sessions.sessions.close(session, of: user) }
+        if let caller = call.visitor.caller { try await sessions.sessions.close(caller) }
         var reply = sessions.removingGuestPasses(redirectingTo: "/")
         reply.cookie = .remove
         return reply
@@ -257,6 +261,7 @@ struct SignInPages: PageGroup {
         let completion = try call.read(Completion.read)
         try checkResetRate(call)
         try await signUps.accounts.checkReset(completion.code)
+        try await sessions.sessions.refuseSiteName(asPassword: completion.password, at: "/password")
         try await sessions.sessions.completeReset(completion.code, password: completion.password)
         return ResultView(
             .lit,

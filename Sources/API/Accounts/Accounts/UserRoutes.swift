@@ -41,7 +41,7 @@ struct UserRoutes: RouteGroup {
             reply: SignUps.reply,
             problems: [.usernameTaken]
         ) { call in
-            try sessions.checkNewPassword(call.body.password, at: "/password")
+            try await sessions.checkNewPassword(call.body.password, at: "/password")
             return try await signUps.signUp(call)
         }
     }
@@ -83,7 +83,7 @@ struct UserRoutes: RouteGroup {
                 problems: [.wrongPassword]
             ) { call in
                 let (user, session) = try call.session()
-                try sessions.checkNewPassword(call.body.new, at: "/newPassword")
+                try await sessions.checkNewPassword(call.body.new, at: "/newPassword")
                 try await sessions.changePassword(
                     of: user,
                     in: session,

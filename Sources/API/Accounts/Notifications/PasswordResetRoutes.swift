@@ -69,7 +69,7 @@ struct PasswordResetRoutes: RouteGroup {
                 reply: .nothing,
                 problems: [Self.expired]
             ) { call in
-                try sessions.checkNewPassword(call.body.password, at: "/password")
+                try await sessions.checkNewPassword(call.body.password, at: "/password")
                 try await accounts.checkReset(call.body.token)
                 try await sessions.completeReset(call.body.token, password: call.body.password)
             },

@@ -23,7 +23,7 @@ struct CommitmentPages: PageGroup {
         [
             PageRoute(Self.path, for: .users, show: showAll, send: change),
             PageRoute(Self.path + ".csv", for: .users) { call in
-                let all = try await platform.commitments.statements(of: call.id("event"), for: call.user())
+                let all = try await platform.commitments.export(of: call.id("event"), for: call.user())
                 return .other(try DonorExport(commitments: all).response(within: budget))
             },
             PageRoute(Self.path + "/{promiser}", for: .users, show: showOne, send: settle),

@@ -164,7 +164,7 @@ struct CommitmentRoutes: RouteGroup {
                 for: .users(foreign: 404),
                 reply: .donorExport
             ) { call in
-                try await DonorExport(commitments: commitments.statements(of: call.id("event"), for: call.user()))
+                try await DonorExport(commitments: commitments.export(of: call.id("event"), for: call.user()))
             },
         ]
     }

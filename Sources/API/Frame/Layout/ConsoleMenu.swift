@@ -26,6 +26,7 @@ extension MenuEntry {
         MenuEntry("Reconciliation", "/console/reconciliation", in: .consoleMoney, rank: 30),
         MenuEntry("Test money", "/console/test-money", in: .consoleMoney, rank: 40),
         MenuEntry("Personal data", "/console/personal-data", in: .consolePeople, rank: 10),
+        MenuEntry("Security log", "/console/security-log", in: .consoleSettings, rank: 40),
         MenuEntry("Namespaces", "/console/namespaces", in: .console, rank: 45),
         MenuEntry("Settings", "/console/settings", in: .consoleSettings, rank: 0),
         MenuEntry("History", "/console/settings/history", in: .consoleSettings, rank: 10),

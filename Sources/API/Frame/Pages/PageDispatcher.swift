@@ -89,9 +89,11 @@ package struct PageDispatcher: Sendable {
         _ context: APIContext,
         _ visitor: Visitor
     ) async -> Response {
-        guard route.readsOnce || route.admitsGuests && !request.isRead, let database = platform?.services.database
-        else { return await handle(route, request, context, visitor) }
-        return await ReadScope.run(on: database) { await handle(route, request, context, visitor) }
+        await sessions.sessions.acting(as: visitor.caller, context) {
+            guard route.readsOnce || route.admitsGuests && !request.isRead, let database = platform?.services.database
+            else { return await handle(route, request, context, visitor) }
+            return await ReadScope.run(on: database) { await handle(route, request, context, visitor) }
+        }
     }
 
     private func handle(
@@ -123,7 +125,7 @@ package struct PageDispatcher: Sendable {
                 guard let show = route.show else { throw Problem.notFound() }
                 if let other = try signInRedirect(route.access, call) { return await response(other, call) }
                 if let platform { try await PageScope.enterPath(of: call, platform) }
-                return await response(try await show(call), call)
+                return await response(try await confirmingLogin(call, show), call)
             }
             return try await handleSubmission(route, request, context, visitor, query)
         } catch {
@@ -189,7 +191,9 @@ package struct PageDispatcher: Sendable {
                 try await call.store(files, in: attachments)
             }
             let reply =
-                if let guests { try await guests.submit(call, to: send, sessions) } else { try await send(call) }
+                if let guests { try await guests.submit(call, to: send, sessions) } else {
+                    try await confirmingLogin(call, send)
+                }
             return draft.saving(call.form, in: await response(reply, call))
         } catch {
             let refusal: FormRejection
@@ -203,13 +207,24 @@ package struct PageDispatcher: Sendable {
             }
             guard let show = route.show else { throw Problem.crossSiteForm }
             call.form = refusal.form
-            var reply = try await ReadScope.outside { try await show(call) }
+            var reply = try await ReadScope.outside { try await confirmingLogin(call, show) }
             if case .content(var content) = reply.kind {
                 content.status = .init(code: refusal.status)
                 reply.kind = .content(content)
                 reply.headers[.retryAfter] = refusal.retryAfter
             }
             return await response(reply, call)
+        }
+    }
+
+    /// Runs a handler, and asks for the password if its action needs a recent login.
+    private func confirmingLogin(_ call: PageCall, _ handle: PageRoute.Handler) async throws -> PageReply {
+        do {
+            return try await handle(call)
+        } catch {
+            guard let refusal = sessions.sessions.loginRefusal(for: error, call.context) else { throw error }
+            guard refusal.matches(.recentLoginNeeded) else { throw refusal }
+            return try await LoginConfirmation(sessions).interrupting(call)
         }
     }
 

@@ -36,7 +36,7 @@ package struct Visitor: Sendable {
 /// - **The name** is shown only to its owner.
 ///
 /// Operator accounts have no session in the store. Their key is random and their token is reissued with every page, so
-/// it expires a few minutes after the last request.
+/// it expires a few minutes after the last request. It carries the time of their login, which limits that.
 ///
 /// The cookie is `HttpOnly` and `SameSite=Lax`, and a form is accepted only with a CSRF token derived from the key.
 package struct PageSessions: Sendable {
@@ -102,8 +102,7 @@ package struct PageSessions: Sendable {
         var visitor = Visitor(name: parts.name, formToken: Self.formToken(parts.key))
         if let caller = try await sessions.authentication.caller(parts.accessToken) {
             visitor.caller = caller
-            if caller.session == nil {
-                let token = try await sessions.tokens.issue(to: caller, seconds: sessions.lifetimeSeconds)
+            if caller.session == nil, let token = try await sessions.renewedToken(ofOperator: caller) {
                 visitor.cookie = .set(SessionCookie(accessToken: token, key: parts.key, name: parts.name).text)
             }
             return visitor
@@ -133,16 +132,25 @@ package struct PageSessions: Sendable {
         as username: String,
         _ request: Request
     ) async throws -> PageReply {
-        let (key, name) = try await sessions.cookieIdentity(session, typed: username)
-        let short = String(name.prefix(Self.maxNameLength))
         var reply = PageReply.redirect(path)
-        reply.cookie = .set(SessionCookie(accessToken: session.accessToken, key: key, name: short).text)
+        reply.cookie = try await start(session, as: username).cookie
         if let token = session.deviceToken {
             let tokens = ([token] + deviceTokens(in: request).filter { $0 != token }).prefix(Self.maxDeviceTokens)
             reply.headers[.setCookie] =
                 "\(deviceCookieName)=\(tokens.joined(separator: "~")); Max-Age=\(Self.deviceLifetimeSeconds)\(attributes)"
         }
         return reply
+    }
+
+    /// Returns the cookie of a new session, and a visitor with its CSRF token.
+    func start(
+        _ session: Sessions.Session,
+        as username: String
+    ) async throws -> (cookie: Visitor.CookieChange, visitor: Visitor) {
+        let (key, name) = try await sessions.cookieIdentity(session, typed: username)
+        let short = String(name.prefix(Self.maxNameLength))
+        let cookie = SessionCookie(accessToken: try await sessions.browserToken(of: session), key: key, name: short)
+        return (.set(cookie.text), Visitor(name: short, formToken: Self.formToken(key)))
     }
 
     /// Returns the device tokens of the accounts that have last signed in with this browser.

@@ -121,6 +121,9 @@ struct ProblemView: Sendable {
         }
         self.detail = detail
         self.requestID = id
+        if problem.matches(.secondFactorNeeded) {
+            next = Link(address: "/me/second-factor", text: tr("Add a second factor"))
+        }
         if request.method == .get, problem.status.code >= 500 || problem.status.code == 429 {
             next = Link(address: request.uri.description, text: tr("Try again"))
         }

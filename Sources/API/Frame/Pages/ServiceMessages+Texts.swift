@@ -63,6 +63,7 @@ extension ServiceMessages {
         trKey("Must have no control characters."),
         trKey("Must be 1 to 64 of a-z, A-Z, 0-9 and . _ - + @, and not digits only."),
         trKey("Must not be a commonly used password; four unrelated words are a good choice."),
+        trKey("Must not be the name of this site."),
         trKey("Must be a phone number with a country code, such as +49 30 901820."),
         trKey("Must be an ISO 4217 currency code."),
         trKey("Must be a date such as 1990-12-31."),

@@ -18,7 +18,7 @@ package struct PayoutRoutes: RouteGroup {
     package static let overrideNeeded = ProblemKind("override-needed", 409, "The payout needs an explicit override.")
     /// The reasons for which `approve` and `pay` are refused.
     private static let refusals = [
-        .illegalTransition, .secondFactorNeeded, uncovered, overrideNeeded, notOver, cancelled,
+        .illegalTransition, .waitingPeriod, uncovered, overrideNeeded, notOver, cancelled,
     ]
 
     private static let status = QueryParameter("status", .choice(Payout.Status.self), "Only payouts with this status.")

@@ -15,7 +15,7 @@ package struct ProblemMiddleware: RouterMiddleware {
         _ request: Request,
         context: APIContext,
         next: NextResponder
-    ) async throws -> Response {
+    ) async -> Response {
         do {
             return try await next(request, context)
         } catch let problem as Problem {

@@ -34,6 +34,10 @@ extension Operation {
     package var allProblems: [ProblemKind] {
         // Any request can have a malformed head.
         var kinds = Set(problems + ofCaller + ofRequest + [.malformed, .internalError])
+        if access != .nobody, !path.hasPrefix("/v1/kv"), !path.hasPrefix("/v1/namespaces") {
+            // The services decide which of their operations depend on the caller's login.
+            kinds.formUnion([.recentLoginNeeded, .secondFactorNeeded])
+        }
         if usesStore {
             kinds.formUnion([.unreadable, .overloaded, .noLeader, .stopping, .diskFull])
             if !isRead { kinds.insert(.outcomeUnknown) }

@@ -75,7 +75,8 @@ extension ProblemKind {
         badSignature, balanceLimit, capacityBelowSold, eventClosed, illegalTransition, insufficientFunds, notPaid,
         ownRole, paymentDeclined, refundTooLarge, storageQuotaExceeded, tooManyUnsettled, unknownUser,
         upgradeNotFinished, usernameTaken,
-        wrongPassword, keyReused, inFlight, organizationNotApproved, organizationHidden,
+        wrongPassword, keyReused, inFlight, organizationNotApproved, organizationHidden, recentLoginNeeded,
+        secondFactorNeeded, waitingPeriod,
     ]
 }
 

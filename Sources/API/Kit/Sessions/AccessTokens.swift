@@ -70,7 +70,8 @@ public struct AccessTokens: Sendable {
             exp: issued + seconds,
             jti: Base64.encodeForAddresses((0..<12).map { _ in UInt8.random(in: 0...255, using: &random) }),
             sid: caller.session?.description,
-            epo: caller.session == nil && caller.epoch == 0 ? nil : caller.epoch
+            epo: caller.session == nil && caller.epoch == 0 ? nil : caller.epoch,
+            login: caller.operatorLogin
         )
         return try await keys.sign(claims, kid: signingKeyID, header: ["typ": .string(Self.type)])
     }
@@ -104,7 +105,11 @@ public struct AccessTokens: Sendable {
         let roles = claims.role.split(separator: " ").compactMap { Roles(named: String($0)) }
             .reduce(into: Roles()) { $0.formUnion($1) }
         guard !roles.isEmpty else { return nil }
-        guard let sid = claims.sid else { return Caller(id: claims.sub, roles: roles, epoch: claims.epo ?? 0) }
+        guard let sid = claims.sid else {
+            var caller = Caller(id: claims.sub, roles: roles, epoch: claims.epo ?? 0)
+            caller.operatorLogin = claims.login
+            return caller
+        }
         guard let session = SessionID(sid), let epoch = claims.epo, UserID(claims.sub) != nil else { return nil }
         return Caller(id: claims.sub, roles: roles, session: session, epoch: epoch)
     }
@@ -122,6 +127,7 @@ struct AccessClaims: JWTPayload {
     /// The session ID, which operator accounts lack. `epo` is the epoch in which the token was issued.
     var sid: String?
     var epo: UInt64?
+    var login: OperatorLogin?
 
     /// Only the signature is verified here. ``AccessTokens`` validates the claims.
     func verify(using algorithm: some JWTAlgorithm) {}

@@ -103,6 +103,8 @@ public struct AccountFile: Sendable {
     /// Returns the account with this exact name, if any.
     public func account(named username: String) -> Account? { accounts[username] }
 
+    func username(ofAccount id: String) -> String? { accounts.values.first { $0.id == id }?.username }
+
     func role(ofAccount id: String) -> Account.Role? { tokens[id]?.role }
 
     /// Returns whether a token without a session is valid. See ``Operators/holds(_:)``.

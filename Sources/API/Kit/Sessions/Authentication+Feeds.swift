@@ -5,7 +5,7 @@ extension Authentication {
     /// reconnect.
     package func isRevoked(_ caller: Caller) async -> Bool {
         if let key = caller.key { return await keys?.hasEnded(key, now: tokens.now()) ?? true }
-        guard caller.session != nil else { return !operators.holds(caller) }
+        guard caller.session != nil else { return !holds(operator: caller) }
         return await revocations?.verdict(on: caller) == .revoked
     }
 }

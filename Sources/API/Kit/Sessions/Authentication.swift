@@ -66,7 +66,7 @@ package struct Authentication: RouterMiddleware {
         let caller = token.caller
         if let key = caller.key { return keys?.holds(key, now: tokens.now()) == true ? caller : nil }
         guard !tokens.hasExpired(token) else { return nil }
-        guard caller.session != nil else { return operators.holds(caller) ? caller : nil }
+        guard caller.session != nil else { return holds(operator: caller) ? caller : nil }
         return revocations?.knownVerdict(on: caller) == .holds ? caller : nil
     }
 
@@ -75,7 +75,7 @@ package struct Authentication: RouterMiddleware {
     /// - Throws: 503 if the revocation status is currently unknown.
     package func caller(_ token: String) async throws(Problem) -> Caller? {
         guard let caller = await tokens.caller(token) else { return nil }
-        guard caller.session != nil else { return operators.holds(caller) ? caller : nil }
+        guard caller.session != nil else { return holds(operator: caller) ? caller : nil }
         switch await revocations?.verdict(on: caller) {
         case .holds: return caller
         case .revoked: return nil

@@ -13,6 +13,8 @@ package struct Caller: Hashable, Sendable {
     package var session: SessionID?
     /// The epoch of the user's credentials, or of the operator account, when the token was issued.
     package var epoch: UInt64
+    /// Set for an operator account in a browser.
+    var operatorLogin: OperatorLogin?
     /// Set while the request runs as a guest user.
     package private(set) var guest: GuestPass?
     /// Set if the token is an API key.

@@ -1,5 +1,6 @@
 internal import DomainAccounts
 internal import DomainCore
+internal import KVStore
 internal import NIOConcurrencyHelpers
 
 /// The passwords that attackers try first (NIST SP 800-63B, section 5.1.1.2).
@@ -25,10 +26,22 @@ package enum CommonPasswords {
 
 extension Sessions {
     /// Applies `security.commonPasswords` to a new password in a request body.
-    package func checkNewPassword(_ password: String, at pointer: String) throws(Problem) {
+    package func checkNewPassword(_ password: String, at pointer: String) async throws {
         let refuses =
             overrides.withLockedValue { $0.refusesCommonPasswords } ?? users?.accounts.policy.refusesCommonPasswords
-        guard refuses == true, CommonPasswords.contains(password) else { return }
-        throw .invalid([.init(place: .pointer(pointer), code: CommonPasswords.code, detail: CommonPasswords.rule)])
+        guard refuses == true else { return }
+        if CommonPasswords.contains(password) {
+            throw DomainError.invalid(pointer, CommonPasswords.code, CommonPasswords.rule)
+        }
+        try await refuseSiteName(asPassword: password, at: pointer)
+    }
+
+    /// Refuses the name of the site or of Gala, whatever its case and with any digits and punctuation.
+    package func refuseSiteName(asPassword password: String, at pointer: String) async throws {
+        guard let site = try await users?.accounts.services.database.snapshot().site() else { return }
+        let letters = { (text: String) in text.searchable.filter(\.isLetter) }
+        let typed = letters(password)
+        guard !typed.isEmpty, [site, .unnamed].contains(where: { letters($0.name) == typed }) else { return }
+        throw DomainError.invalid(pointer, CommonPasswords.code, "must not be the name of this site")
     }
 }

@@ -7,7 +7,14 @@ struct LoginBackoff: Sendable {
     /// The key by which failures are counted.
     struct Source: Hashable, Sendable {
         let username: String
+        /// The client's network, because one client controls a whole IPv6 /64.
         let address: String
+
+        /// - Parameter scope: Separates the counts of different ways to try a password.
+        init(username: String, address: String, scope: String = "") {
+            self.username = username
+            self.address = scope + ClientNetwork.name(of: address)
+        }
     }
 
     private struct Failures {

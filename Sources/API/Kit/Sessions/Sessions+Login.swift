@@ -29,15 +29,15 @@ extension Sessions {
 
     package enum LoginResult: Sendable {
         case opened(Session)
-        /// The password is right, and a code is missing. Pass the ticket to ``open(ticket:code:)``.
+        /// The password is right, and a code is missing. Pass the ticket to ``open(ticket:code:address:)``.
         case needsCode(ticket: String)
     }
 
     /// Checks the password and opens a session. Takes equally long for an unknown account, so that timing does not
     /// reveal user names.
     package func open(_ login: Login, address: String) async throws -> LoginResult {
-        switch try await authenticate(login, address) {
-        case .nobody: throw Problem.wrongCredentials
+        switch try await loggingRefusal(from: address, { try await authenticate(login, address) }) {
+        case .nobody, .refused: throw Problem.wrongCredentials
         case .operatorAccount(let account):
             var session = Session(
                 accessToken: try await tokens.issue(to: account, seconds: lifetimeSeconds),
@@ -45,11 +45,12 @@ extension Sessions {
                 expiresInSeconds: lifetimeSeconds
             )
             session.deviceToken = Candidate.operatorAccount(account).id.map(tokens.devices.token)
+            securityLog.accepted("login", account: account.id, client: address, factors: "password")
             return .opened(session)
         case .user(let candidate):
             guard let users else { throw Problem.wrongCredentials }
             do {
-                return .opened(try await open(candidate, code: login.code, users))
+                return .opened(try await open(candidate, code: login.code, address, users))
             } catch let error as DomainError where error == Accounts.codeRequired {
                 return .needsCode(ticket: users.accounts.loginTicket(candidate, key: tokens.ticketKeys[0]))
             }
@@ -57,27 +58,69 @@ extension Sessions {
     }
 
     /// Finishes a login that needed a code.
-    package func open(ticket: String, code: String) async throws -> Session {
+    package func open(ticket: String, code: String, address: String) async throws -> Session {
         guard let users,
             let candidate = try await users.accounts.loginCandidate(ticket: ticket, keys: tokens.ticketKeys)
         else {
             throw Problem.wrongCredentials
         }
-        return try await open(candidate, code: code, users)
+        return try await open(candidate, code: code, address, users)
+    }
+
+    /// Logs a caller in again, and ends the session that they had.
+    package func reopen(_ caller: Caller, password: String, code: String?, address: String) async throws -> Session {
+        let session: Session
+        if caller.session != nil, let user = caller.user, let users {
+            session = try await open(verifyPassword(password, of: user, address: address), code: code, address, users)
+        } else {
+            guard let name = operators.username(ofAccount: caller.id),
+                case .opened(let opened) = try await open(Login(.username(name), password: password), address: address)
+            else { throw Problem.wrongCredentials }
+            session = opened
+        }
+        try await close(caller)
+        return session
     }
 
     private func open(
         _ candidate: Accounts.LoginCandidate,
         code: String?,
+        _ address: String,
         _ users: UserAccounts
     ) async throws -> Session {
+        let account = candidate.user.description
         do {
             let code = code.map { OneTimeCode($0, .system) }
-            var session = try await session(users.accounts.openSession(candidate, code: code))
+            let grant = try await users.accounts.openSession(candidate, code: code)
+            let factors = grant.hasPassedSecondFactor ? "password, code" : "password"
+            securityLog.accepted("login", account: account, client: address, factors: factors)
+            var session = try await session(grant)
             session.deviceToken = Candidate.user(candidate).id.map(tokens.devices.token)
             return session
         } catch let error as DomainError where error == Accounts.wrongCode {
+            securityLog.refused(.wrongCode, account: account, client: address)
             throw Problem.challenge(error)
+        } catch let error as DomainError where error.kind == .forbidden {
+            securityLog.refused(.blockedLogin, account: account, client: address)
+            throw error
+        } catch let error as TooManyAttempts {
+            securityLog.throttled(client: address)
+            throw error
+        }
+    }
+
+    private func loggingRefusal(from address: String, _ check: () async throws -> Candidate) async throws -> Candidate {
+        do {
+            let result = try await check()
+            switch result {
+            case .nobody: securityLog.refused(.unknownAccount, account: nil, client: address)
+            case .refused(let account): securityLog.refused(.wrongPassword, account: account, client: address)
+            case .operatorAccount, .user: break
+            }
+            return result
+        } catch let problem as Problem where problem.matches(.rateLimited) {
+            securityLog.throttled(client: address)
+            throw problem
         }
     }
 
@@ -92,20 +135,27 @@ extension Sessions {
         of user: UserID,
         address: String
     ) async throws -> Accounts.LoginCandidate {
-        let source = LoginBackoff.Source(username: "id \(user)", address: "session " + address)
-        return try await verify(password, of: user, Attempt(source: source, client: source.username))
+        let source = LoginBackoff.Source(username: "id \(user)", address: address, scope: "session ")
+        return try await verify(password, of: user, Attempt(source: source, client: source.username), address)
     }
 
     /// Checks the password of a user whom a mailed link has identified. The link may have reached a stranger.
     package func verifyPassword(_ password: String, ofLinked user: UserID, address: String) async throws {
-        let source = LoginBackoff.Source(username: "id \(user)", address: "link " + address)
-        _ = try await verify(password, of: user, Attempt(source: source, client: ClientNetwork.name(of: address)))
+        let source = LoginBackoff.Source(username: "id \(user)", address: address, scope: "link ")
+        let attempt = Attempt(source: source, client: ClientNetwork.name(of: address))
+        _ = try await verify(password, of: user, attempt, address)
     }
 
-    private func verify(_ password: String, of user: UserID, _ attempt: Attempt) async throws -> Accounts.LoginCandidate
-    {
+    private func verify(
+        _ password: String,
+        of user: UserID,
+        _ attempt: Attempt,
+        _ address: String
+    ) async throws -> Accounts.LoginCandidate {
         guard let users else { throw Problem.noSession }
-        let found = try await check(password, attempt) { .user(try await users.accounts.loginCandidate(user)) }
+        let found = try await loggingRefusal(from: address) {
+            try await check(password, attempt) { .user(try await users.accounts.loginCandidate(user)) }
+        }
         guard case .user(let candidate) = found else { throw Problem.wrongPassword }
         return candidate
     }
@@ -115,21 +165,31 @@ extension Sessions {
     /// The account that a login attempt names, if it exists.
     private enum Candidate {
         case nobody
+        /// The account exists, and the password is wrong.
+        case refused(account: String)
         case operatorAccount(Account)
         case user(Accounts.LoginCandidate)
 
         var id: String? {
             switch self {
-            case .nobody: nil
+            case .nobody, .refused: nil
             case .operatorAccount(let account): "operator " + account.id
             case .user(let candidate): "user \(candidate.user)"
+            }
+        }
+
+        var refusal: Candidate {
+            switch self {
+            case .nobody, .refused: self
+            case .operatorAccount(let account): .refused(account: account.id)
+            case .user(let candidate): .refused(account: candidate.user.description)
             }
         }
 
         /// The hash to check against. For an unknown account, a dummy hash of the same cost.
         var password: PasswordHash {
             switch self {
-            case .nobody: Sessions.dummyHash
+            case .nobody, .refused: Sessions.dummyHash
             case .operatorAccount(let account): account.password
             case .user(let candidate): PasswordHash(candidate.passwordHash) ?? Sessions.dummyHash
             }
@@ -138,7 +198,7 @@ extension Sessions {
 
     private typealias Checked = (candidate: Candidate, attempt: Attempt)
 
-    /// Returns the account whose password the login has, or `.nobody`.
+    /// Returns the account whose password the login has, or a refusal.
     private func authenticate(_ login: Login, _ address: String) async throws -> Candidate {
         switch login.name {
         case .username(let name): return try await check(username: name, login, address).candidate
@@ -160,6 +220,7 @@ extension Sessions {
             guard first.candidate.id == nil else { return first.candidate }
             let second = try await check(email: name, login, address).candidate
             if second.id != nil { cancel(first.attempt) }
+            if case .nobody = second { return first.candidate }
             return second
         }
     }
@@ -210,7 +271,7 @@ extension Sessions {
         return (try await check(login.password, attempt) { candidate }, attempt)
     }
 
-    /// Looks up an account and checks the password. Returns `.nobody` if it is wrong.
+    /// Looks up an account and checks the password. Returns a refusal if it is wrong.
     private func check(
         _ password: String,
         _ attempt: Attempt,
@@ -231,7 +292,7 @@ extension Sessions {
         do {
             let candidate = try await find()
             guard try await checks.isRight(password, for: candidate.password), candidate.id != nil else {
-                return .nobody
+                return candidate.refusal
             }
             backoff.withLockedValue { $0.succeeded(attempt.source) }
             failures.giveBack(attempt.client)

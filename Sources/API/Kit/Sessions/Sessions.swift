@@ -24,6 +24,7 @@ public final class Sessions: Sendable {
     package let users: UserAccounts?
     package let checks: PasswordChecks
     package let operators: Operators
+    package let securityLog: SecurityMonitor
     private let initialLifetimeSeconds: Int64
     /// The values that administrators have set.
     let overrides = NIOLockedValueBox<(lifetimeSeconds: Int64?, refusesCommonPasswords: Bool?)>((nil, nil))
@@ -71,6 +72,7 @@ public final class Sessions: Sendable {
         )
         self.operators = operators
         self.users = users
+        securityLog = users?.securityLog ?? SecurityMonitor(nil)
         self.tokens = tokens
         self.checks = checks
         initialLifetimeSeconds = lifetimeSeconds
@@ -129,13 +131,16 @@ public final class Sessions: Sendable {
         let known = try await verifyPassword(old, of: user, address: address)
         let hash = try await checks.hash(new)
         users.revocations.note(try await users.accounts.changePassword(known, to: hash.text, keeping: session))
+        securityLog.accepted("password-changed", account: user.description, client: address)
     }
 
     /// Sets a new password using a reset token, and ends all of the user's sessions.
     package func completeReset(_ token: String, password: String) async throws {
         guard let users else { throw Problem.noSession }
         let hash = try await checks.hash(password)
-        users.revocations.note(try await users.accounts.completeReset(token, passwordHash: hash.text))
+        let revocation = try await users.accounts.completeReset(token, passwordHash: hash.text)
+        users.revocations.note(revocation)
+        securityLog.accepted("password-reset", account: revocation.user.description, client: nil)
     }
 
     /// Returns whether the password is the named user's. Used to authenticate a replayed sign-up.
@@ -148,10 +153,12 @@ public final class Sessions: Sendable {
         let now = now()
         let wait = backoff.withLockedValue { $0.wait(source, now: now) }
         guard wait == 0 else { throw Problem.rateLimited(retryAfterSeconds: Int(wait)) }
-        guard let candidate = try await users.accounts.loginCandidate(named: username),
-            let hash = PasswordHash(candidate.passwordHash), try await checks.isRight(password, for: hash)
+        let candidate = try await users.accounts.loginCandidate(named: username)
+        guard let candidate, let hash = PasswordHash(candidate.passwordHash),
+            try await checks.isRight(password, for: hash)
         else {
             backoff.withLockedValue { $0.attemptBegins(source, now: now) }
+            securityLog.refused(.wrongPassword, account: candidate?.user.description, client: address)
             return false
         }
         return true

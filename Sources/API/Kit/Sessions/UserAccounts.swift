@@ -8,6 +8,8 @@ public struct UserAccounts: Sendable {
     package let organizations: Organizations
     /// Run it as one of the process's services.
     public let revocations: RevocationFollower
+    /// Run it as one of the process's services.
+    package let securityLog: SecurityMonitor
     let keys: APIKeyVerifier
 
     package var keyUsage: APIKeyUsage { keys.usage }
@@ -29,6 +31,7 @@ public struct UserAccounts: Sendable {
     ) {
         let accounts = Accounts(services, secrets: SystemSecrets(), policy: policy, capabilities: Assembly.capabilities)
         self.accounts = accounts
+        securityLog = SecurityMonitor(services)
         organizations = Organizations(services)
         revocations = RevocationFollower(
             RevocationLog(services.database),

@@ -27,6 +27,7 @@ struct OrganizationHomePages: OrganizerPageGroup {
         let publicPage: String?
         /// Whether the caller can, and should, complete the profile.
         let lacksProfile: Bool
+        let lacksSecondFactor: Bool
         let events: [Row]
         let more: String?
     }
@@ -54,6 +55,7 @@ struct OrganizationHomePages: OrganizerPageGroup {
             newEvent: teamRole ?? .member >= .manager ? "/organize/new?organization=\(visit.id)" : nil,
             publicPage: visit.identity?.path,
             lacksProfile: visit.role == .owner && visit.identity.map { $0.profile.address == nil } == true,
+            lacksSecondFactor: ActingLogin.current?.findings.hasWithheldRole == true,
             events: rows,
             more: call.next(page)
         )

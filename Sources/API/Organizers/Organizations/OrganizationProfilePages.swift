@@ -26,6 +26,7 @@ struct OrganizationProfilePages: OrganizerPageGroup {
         let logo: String?
         let isNew: Bool
         let isSaved: Bool
+        let guardsBankAccount: Bool
     }
 
     // MARK: Creating
@@ -41,7 +42,8 @@ struct OrganizationProfilePages: OrganizerPageGroup {
             site: platform.site,
             logo: nil,
             isNew: true,
-            isSaved: false
+            isSaved: false,
+            guardsBankAccount: platform.policy.hasStrictStaffLogins
         )
         return .page("organization-new", view, title: "Set up an organization", form: form)
     }
@@ -50,6 +52,11 @@ struct OrganizationProfilePages: OrganizerPageGroup {
     @Sendable private func create(_ call: PageCall) async throws -> PageReply {
         let (input, actor) = (try call.read(OrganizationForm.read), try call.actor())
         guard platform.services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
+        if platform.policy.hasStrictStaffLogins, input.bankAccount != nil {
+            var form = call.form
+            form.refuse("bankAccount", "Bank account", "Please leave this empty, and add it to the profile afterwards.")
+            throw FormRejection(form: form)
+        }
         let logo = try await call.convertedLogo()
         let key = try call.key(for: .createOrganization, choosing: .string(input.name))
         let answer = try await call.runIdempotent {
@@ -73,7 +80,8 @@ struct OrganizationProfilePages: OrganizerPageGroup {
             site: platform.site,
             logo: OrganizerByline(details.identity).logo,
             isNew: false,
-            isSaved: call.query["saved"] != nil
+            isSaved: call.query["saved"] != nil,
+            guardsBankAccount: platform.policy.hasStrictStaffLogins
         )
         return .page("organization-profile", view, title: "Profile of " + visit.name, form: form)
     }
@@ -88,7 +96,8 @@ struct OrganizationProfilePages: OrganizerPageGroup {
         return .redirect(visit.home + "/profile?saved=1")
     }
 
-    /// Each step does nothing if its part is unchanged. The one that can be refused comes first.
+    /// Each step does nothing if its part is unchanged. The bank account comes last, because the
+    /// form may be sent again after a new login, and then lacks its file.
     private func store(
         _ input: OrganizationForm,
         _ logo: [UInt8]?,
@@ -108,9 +117,17 @@ struct OrganizationProfilePages: OrganizerPageGroup {
             guard stored.record.name != input.name else { return }
             _ = try await organizations.rename(id, to: input.name, ifVersion: stored.version, actor)
         }
-        try await call.repeating { try await profiles.setBankAccount(input.bankAccount, of: id, actor) }
         if logo != nil || call.form.isTicked("removeLogo") {
             try await call.repeating { try await profiles.setLogo(logo, of: id, actor) }
+        }
+        do {
+            try await call.repeating { try await profiles.setBankAccount(input.bankAccount, of: id, actor) }
+        } catch let error as DomainError where error.matches(.secondFactorNeeded) || error.matches(.waitingPeriod) {
+            throw DomainError(
+                error.kind,
+                error.code,
+                "The profile is saved, except for the bank account. " + error.detail
+            )
         }
     }
 }

@@ -108,7 +108,7 @@ struct OrganizationProfileRoutes: RouteGroup {
                 for: .users(foreign: 403),
                 body: Self.account,
                 reply: .value(Self.bankAccount),
-                problems: [.upgradeNotFinished]
+                problems: [.waitingPeriod, .upgradeNotFinished]
             ) { call in
                 try await profiles.setBankAccount(call.body, of: call.id("id"), call.actor())
                 return call.body

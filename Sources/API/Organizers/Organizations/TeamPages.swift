@@ -13,6 +13,14 @@ struct TeamPages: OrganizerPageGroup {
         [
             PageRoute("/organizations/{organization}/team", for: .users, show: show, send: invite),
             PageRoute("/organizations/{organization}/team/{user}", for: .users, show: showMember, send: change),
+            PageRoute(sendingTo: "/organizations/{organization}/second-factor") { call in
+                let visit = try await OrganizationVisit(call, as: .owner, platform)
+                let isRequired = call.form.text("required") == "yes"
+                try await call.repeating {
+                    try await organizations.setSecondFactor(isRequired: isRequired, of: visit.id, visit.actor)
+                }
+                return .redirect(visit.home + "/team")
+            },
             PageRoute(sendingTo: "/organizations/{organization}/invitations/{invitation}/withdraw") { call in
                 let visit = try await OrganizationVisit(call, as: .owner, platform)
                 let id: TeamInvitationID = try call.id("invitation")
@@ -52,6 +60,7 @@ struct TeamPages: OrganizerPageGroup {
         let invitations: [InvitationRow]
         let hasMail: Bool
         let isInvited: Bool
+        let requiresSecondFactor: Bool
     }
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
@@ -75,7 +84,8 @@ struct TeamPages: OrganizerPageGroup {
                 )
             },
             hasMail: platform.notifications.hasMail,
-            isInvited: call.query["invited"] != nil
+            isInvited: call.query["invited"] != nil,
+            requiresSecondFactor: try await platform.teams.requiresSecondFactor(visit.id, visit.actor)
         )
         var form = call.form
         form.suggest(OrganizationRole.manager.name, for: "role")

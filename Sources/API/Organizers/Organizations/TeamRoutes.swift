@@ -16,17 +16,48 @@ package struct TeamRoutes: RouteGroup {
     package static let invitationEnded = ProblemKind("invitation-ended", 410, "The invitation is no longer valid.")
 
     private let teams: Teams
+    private let services: Services
     private let operators: Operators
     private let alerts: OrganizerAlerts
 
     package init?(_ services: APIServices) {
         guard let platform = services.platform else { return nil }
         teams = platform.teams
+        self.services = platform.services
         operators = services.sessions.operators
         alerts = platform.organizerAlerts
     }
 
-    package var routes: [Route] { ofInvitations + ofNews }
+    package var routes: [Route] { ofInvitations + ofSecondFactor + ofNews }
+
+    private var ofSecondFactor: [Route] {
+        [
+            Route(
+                .get("/v1/organizations/{id}/second-factor"),
+                "Returns whether an organization requires a second factor. For its members.",
+                for: .users(foreign: 403),
+                reply: .value(Self.requirement)
+            ) { call in
+                try await teams.requiresSecondFactor(call.id("id"), call.actor())
+            },
+            Route(
+                .put("/v1/organizations/{id}/second-factor"),
+                "Sets whether an organization requires a second factor. For owners who have one.",
+                details: "Owners and managers without one then have the rights of door staff. API keys keep working.",
+                for: .users(foreign: 403),
+                body: Self.isRequired,
+                reply: .value(Self.requirement),
+                problems: [.upgradeNotFinished]
+            ) { call in
+                try await Organizations(services).setSecondFactor(
+                    isRequired: call.body,
+                    of: call.id("id"),
+                    call.actor()
+                )
+                return call.body
+            },
+        ]
+    }
 
     private var ofInvitations: [Route] {
         [
@@ -144,6 +175,10 @@ package struct TeamRoutes: RouteGroup {
             .text("apiKeyName", .orAbsent) { $0.keyName },
         ]
     )
+
+    private static let requirement = ResponseSchema<Bool>("SecondFactorRequirement", [.flag("required") { $0 }])
+
+    @Sendable private static func isRequired(_ body: inout Body) -> Bool { body.required("required", .flag) }
 
     private static let frequencies = "`often` is at once, but at most every 15 minutes. `daily` is at 7 am."
 

@@ -36,6 +36,7 @@ package struct BackupRoutes: CoreRouteGroup {
     private let monitor: BackupMonitor
     private let following: FollowerRoutes
     private let incidents: Incidents
+    private let securityLog: SecurityMonitor
     private let gate: RestoreGate
     private let database: Database
     private let cluster: String
@@ -46,6 +47,7 @@ package struct BackupRoutes: CoreRouteGroup {
         monitor = platform.backupMonitor
         following = FollowerRoutes(monitor: monitor, effects: platform.effects)
         incidents = platform.incidents
+        securityLog = services.sessions.securityLog
         gate = platform.restoreGate
         database = platform.services.database
         cluster = platform.cluster
@@ -91,6 +93,7 @@ package struct BackupRoutes: CoreRouteGroup {
                 guard from.lexicographicallyPrecedes(end) else {
                     throw Problem.invalid(parameter: "upTo", "must be after `from`")
                 }
+                securityLog.backupRead(call.context)
                 return try await monitor.backups.page(at: timestamp, from: from, upTo: end)
             },
             Route(

@@ -26,7 +26,7 @@ extension NamespaceRoutes {
             try view.admit(context.channel)
         } catch {
             defer { context.channel.eventLoop.scheduleTask(in: Self.refusalTimeout, context.closeConnection) }
-            var response = try await ProblemMiddleware().handle(request, context: context) { _, _ in
+            var response = await ProblemMiddleware().handle(request, context: context) { _, _ in
                 guard isRenewal else { throw error }
                 return try await respond(dependencies)
             }

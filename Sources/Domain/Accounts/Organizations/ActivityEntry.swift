@@ -140,13 +140,8 @@ extension Services {
 
 extension ActivityAction {
     static let organizationRenamed = ActivityAction("organization-renamed", "renamed the organization")
-    static let memberRemoved = ActivityAction("member-removed", "removed a member of the team")
     static let memberLeft = ActivityAction("member-left", "left the team")
     static let memberDeclined = ActivityAction("member-declined", "declined to join the team")
-
-    static func roleSet(_ role: OrganizationRole) -> ActivityAction {
-        ActivityAction("member-role-set", "gave the role \(role.title) to a member")
-    }
 
     /// Whether the entry's subject is a user.
     package var concernsMember: Bool { name.hasPrefix("member-") }

@@ -10,6 +10,8 @@ public struct Organization: Record, Hashable {
     public internal(set) var name: String
     public let createdAt: Instant
     public internal(set) var updatedAt: Instant
+    /// Whether owners and managers have their role only with a second factor.
+    package internal(set) var requiresSecondFactor = false
     public var unknownFields = UnknownFields()
 
     init(id: OrganizationID, name: String, createdAt: Instant) {
@@ -24,6 +26,7 @@ public struct Organization: Record, Hashable {
         name = try reader.text(2)
         createdAt = try reader.instant(3)
         updatedAt = try reader.instant(4)
+        requiresSecondFactor = try reader.flag(ifPresent: 5) ?? false
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -31,6 +34,7 @@ public struct Organization: Record, Hashable {
         writer.text(2, name)
         writer.instant(3, createdAt)
         writer.instant(4, updatedAt)
+        writer.flag(5, requiresSecondFactor ? true : nil)
     }
 
     package static func check(name: String) throws(DomainError) {
@@ -55,6 +59,8 @@ public struct Membership: Record, Hashable {
     /// The user who added this member, until the member first acts for the organization. Anybody can be added without
     /// being asked, so such a member has not consented yet. Nil in memberships of earlier releases.
     package internal(set) var addedBy: UserID?
+    /// When the member was last made an owner. Nil for the founder, and below ``FeatureLevel/staffLogins``.
+    var promotedAt: Instant?
     public var unknownFields = UnknownFields()
 
     init(organization: OrganizationID, user: UserID, role: OrganizationRole, since: Instant) {
@@ -70,6 +76,7 @@ public struct Membership: Record, Hashable {
         role = try reader.choice(3)
         since = try reader.instant(4)
         addedBy = try reader.id(ifPresent: 5)
+        promotedAt = try reader.instant(ifPresent: 6)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -78,6 +85,7 @@ public struct Membership: Record, Hashable {
         writer.choice(3, role)
         writer.instant(4, since)
         writer.id(5, addedBy)
+        writer.instant(6, promotedAt)
     }
 }
 

@@ -101,6 +101,25 @@ public struct Organizations: Sendable {
         return Stored(committed.value, version: committed.timestamp)
     }
 
+    /// Sets whether owners and managers need a second factor. Requires an owner or an admin, who must have one.
+    ///
+    /// - Throws: `forbidden`, `not-found`, `second-factor-needed`, `upgrade-not-finished`, or a store error.
+    package func setSecondFactor(isRequired: Bool, of id: OrganizationID, _ actor: Actor) async throws {
+        _ = try await services.database.transact { transaction in
+            var organization = try await found(id, transaction).record
+            try await requireOwner(id, actor, transaction)
+            guard organization.requiresSecondFactor != isRequired else { return }
+            guard transaction.level >= .staffLogins else { throw DomainError.upgradeNotFinished }
+            if actor.session != nil, try await transaction.activeFactor(of: actor.user) == nil {
+                throw DomainError.secondFactorNeeded
+            }
+            let action: SensitiveAction = isRequired ? .secondFactorRequired : .secondFactorWaived
+            try await services.recordSensitive(action, by: actor.user, for: id, in: transaction)
+            organization.requiresSecondFactor = isRequired
+            transaction.put(organization, at: .organization(id))
+        }
+    }
+
     /// Lists a user's memberships.
     public func memberships(of user: UserID, _ page: PageRequest) async throws -> Page<Stored<Membership>> {
         try await services.database.snapshot().records(under: .memberships(user), page)
@@ -152,8 +171,7 @@ public struct Organizations: Sendable {
                 try await announce(RoleChanged(known, to: role, by: actor.user), among: members, transaction)
                 var changed = known
                 changed.role = role
-                try await transaction.save(changed, replacing: known)
-                return changed
+                return try await save(changed, replacing: known, transaction)
             }
             guard try await transaction.account(user) != nil else {
                 throw DomainError(.absent, "unknown-user", "There is no such user.")
@@ -163,7 +181,7 @@ public struct Organizations: Sendable {
             }
             var new = Membership(organization: id, user: user, role: role, since: try await transaction.now())
             if services.database.level >= .realMoney, user != actor.user { new.addedBy = actor.user }
-            try await transaction.save(new, replacing: nil)
+            new = try await save(new, replacing: nil, transaction)
             try await announce(RoleChanged(added: new, by: actor.user), among: members, transaction)
             return new
         }.value
@@ -182,8 +200,12 @@ public struct Organizations: Sendable {
             guard let member = members.first(where: { $0.user == user }) else { return }
             if actor.user != user || member.addedBy == nil { try Self.requireOtherOwner(than: user, members) }
             try await announce(RoleChanged(member, to: nil, by: actor.user), among: members, transaction)
-            let leaving: ActivityAction = member.namedUser.consent == .invited ? .memberDeclined : .memberLeft
-            try await log(actor.user == user ? leaving : .memberRemoved, of: user, in: id, actor, transaction)
+            if actor.user == user {
+                let leaving: ActivityAction = member.namedUser.consent == .invited ? .memberDeclined : .memberLeft
+                try await services.recordActivity(leaving, by: user, for: id, subject: user.rawValue, in: transaction)
+            } else {
+                try await log(.memberRemoved, of: user, in: id, actor, transaction)
+            }
             try await transaction.remove(member)
         }
     }
@@ -207,7 +229,7 @@ public struct Organizations: Sendable {
         var member = known ?? Membership(organization: id, user: user, role: role, since: now)
         member.role = max(member.role, role)
         member.addedBy = nil
-        try await transaction.save(member, replacing: known)
+        member = try await save(member, replacing: known, transaction)
         let change =
             known.map { RoleChanged($0, to: member.role, by: inviter) } ?? RoleChanged(added: member, by: inviter)
         try await announce(change, among: members, transaction)
@@ -216,14 +238,24 @@ public struct Organizations: Sendable {
 
     // MARK: Helpers
 
+    /// Stores a membership with the time at which it became an owner's.
+    private func save(_ member: Membership, replacing old: Membership?, _ txn: Transaction) async throws -> Membership {
+        var member = member
+        if member.role == .owner, old?.role != .owner, txn.level >= .staffLogins {
+            member.promotedAt = try await txn.now()
+        }
+        try await txn.save(member, replacing: old)
+        return member
+    }
+
     private func log(
-        _ action: ActivityAction,
+        _ action: SensitiveAction,
         of member: UserID,
         in id: OrganizationID,
         _ actor: Actor,
         _ transaction: Transaction
-    ) async throws(TransactionError) {
-        try await services.recordActivity(action, by: actor.user, for: id, subject: member.rawValue, in: transaction)
+    ) async throws {
+        try await services.recordSensitive(action, by: actor.user, for: id, subject: member.rawValue, in: transaction)
     }
 
     /// - Parameter members: The members before the change.

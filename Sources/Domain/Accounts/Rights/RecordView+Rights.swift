@@ -9,6 +9,7 @@ extension FeatureLevel {
 /// The checks that a ``Grant`` makes at each use. In a transaction, a concurrent change of the right conflicts.
 extension RecordView {
     /// Returns the role that a user can exercise now. A blocked user keeps their memberships, but has no role.
+    /// A caller without the second factor that the organization requires is door staff.
     package func presentRole(
         of user: UserID,
         in organization: OrganizationID
@@ -18,7 +19,8 @@ extension RecordView {
             role = try await record(Membership.self, at: .members(organization).appending(user))?.record.role
         }
         guard let role, try await !isBlocked(user) else { return nil }
-        return role
+        guard role >= .manager, let login = ActingLogin.current else { return role }
+        return try await login.withholdsRole(of: user, in: organization, self) ? .member : role
     }
 
     /// Returns the organizations whose records a user's export may show, including their personal one.

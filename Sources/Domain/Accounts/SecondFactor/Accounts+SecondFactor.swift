@@ -46,7 +46,7 @@ extension Accounts {
         let secret = secrets.random(TOTP.secretBytes)
         _ = try await services.database.transact { txn in
             try await Self.requireCurrent(candidate, txn)
-            guard try await Self.activeFactor(candidate.user, txn) == nil else { throw Self.secondFactorExists }
+            guard try await txn.activeFactor(of: candidate.user) == nil else { throw Self.secondFactorExists }
             let factor = SecondFactor(secret: secret, in: session, at: try await txn.now())
             txn.put(factor, at: SecondFactor.key(of: candidate.user))
         }
@@ -77,8 +77,9 @@ extension Accounts {
             let families = try await Self.families(user, txn)
             guard var own = families.first(where: { $0.session == session }) else { throw Self.sessionEnded }
             for family in families where family.session != session { txn.delete(.session(family.session, of: user)) }
-            own.hasPassedSecondFactor = true
+            own.recordLogin(at: now, withSecondFactor: true, level: txn.level)
             txn.put(own, at: .session(session, of: user))
+            try await services.recordSensitive(.secondFactorAdded, by: user, in: txn)
             try await schedule(SecondFactorAdded.self, for: user, txn)
             return (codes, try await Self.revokeTokens(of: user, txn) { $0.beginEpoch(keeping: session) })
         }.value
@@ -91,7 +92,8 @@ extension Accounts {
         let codes = SecondFactor.makeRecoveryCodes(secrets)
         _ = try await services.database.transact { txn in
             try await Self.requireCurrent(candidate, txn)
-            guard var factor = try await Self.activeFactor(candidate.user, txn) else { throw Self.noSecondFactor }
+            guard var factor = try await txn.activeFactor(of: candidate.user) else { throw Self.noSecondFactor }
+            try await services.recordSensitive(.recoveryCodesReplaced, by: candidate.user, in: txn)
             factor.setRecoveryCodes(codes, secrets)
             txn.put(factor, at: SecondFactor.key(of: candidate.user))
         }
@@ -106,6 +108,7 @@ extension Accounts {
         return try await services.database.transact { txn -> Revocation? in
             try await Self.requireCurrent(candidate, txn)
             guard try await deleteFactor(of: id, txn) else { return nil }
+            try await services.recordSensitive(.secondFactorRemoved, by: id, in: txn)
             for var family in try await Self.families(id, txn) {
                 family.hasPassedSecondFactor = false
                 txn.put(family, at: .session(family.session, of: id))
@@ -127,22 +130,19 @@ extension Accounts {
         }
         return try await services.database.transact { txn in
             let credentials = try await Self.credentials(user, txn)
-            _ = try await deleteFactor(of: user, txn)
+            if try await deleteFactor(of: user, txn) {
+                try await services.recordSensitive(.secondFactorReset, by: actor.user, subject: user.rawValue, in: txn)
+            }
             return try await Self.endSessions(of: user, credentials, txn)
         }.value
     }
 
     /// - Returns: Whether the factor was active.
     private func deleteFactor(of user: UserID, _ txn: Transaction) async throws -> Bool {
-        let wasActive = try await Self.activeFactor(user, txn) != nil
+        let wasActive = try await txn.activeFactor(of: user) != nil
         txn.delete(SecondFactor.key(of: user))
         if wasActive { try await schedule(SecondFactorRemoved.self, for: user, txn) }
         return wasActive
-    }
-
-    static func activeFactor(_ user: UserID, _ txn: Transaction) async throws -> SecondFactor? {
-        let factor = try await txn.record(SecondFactor.self, at: SecondFactor.key(of: user))?.record
-        return factor?.isActive == true ? factor : nil
     }
 
     /// Throws `unauthenticated` if the password has changed since it was verified.

@@ -47,7 +47,7 @@ extension Accounts {
 
     /// - Throws: ``codeRequired``, ``TooManyAttempts``, or a store error.
     func secondStep(_ code: OneTimeCode?, of user: UserID, _ txn: Transaction) async throws -> SecondStep {
-        guard var factor = try await Self.activeFactor(user, txn) else { return .notNeeded }
+        guard var factor = try await txn.activeFactor(of: user) else { return .notNeeded }
         guard let code else { throw Self.codeRequired }
         let isRight = try factor.accept(code, at: await txn.now(), clockSkew: await clockSkew(), secrets)
         txn.put(factor, at: SecondFactor.key(of: user))

@@ -20,8 +20,8 @@ package struct SecondFactor: Record {
     /// How long a set-up may take.
     private static let setupTime = Duration.seconds(30 * 60)
     private static let recoveryCodeCount = 10
-    /// 80 bits, which are 16 characters.
-    private static let recoveryCodeBytes = 10
+    /// 120 bits, which are 24 characters. From 112 bits, a fast digest is enough (OWASP ASVS 5.0, 6.5.2).
+    private static let recoveryCodeBytes = 15
     private static let freeFailures: UInt64 = 5
 
     init(secret: [UInt8], in session: SessionID, at now: Instant) {
@@ -77,7 +77,7 @@ package struct SecondFactor: Record {
 
     // MARK: Recovery codes
 
-    /// Returns new codes such as `7QKD-M2XA-P4ZR-6HNC`.
+    /// Returns new codes such as `7QKD-M2XA-P4ZR-6HNC-T3VW-5JEY`.
     static func makeRecoveryCodes(_ secrets: any SecretMaker) -> [String] {
         (0..<recoveryCodeCount).map { _ in
             let letters = Array(TOTP.base32(secrets.random(recoveryCodeBytes)))

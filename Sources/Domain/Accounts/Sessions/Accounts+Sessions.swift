@@ -21,6 +21,7 @@ extension Accounts {
         public let refreshToken: RefreshToken
         /// Whether the user is an admin, but lacks that role in this session until they set up a second factor.
         package let needsSecondFactor: Bool
+        package let hasPassedSecondFactor: Bool
     }
 
     /// The maximum number of sessions per user. Opening another one ends the least recently used.
@@ -78,7 +79,7 @@ extension Accounts {
             guard step != .failed else { return nil }
             try await Self.evictSessions(user, now, transaction)
             var family = makeFamily(now)
-            family.hasPassedSecondFactor = step == .passed
+            family.recordLogin(at: now, withSecondFactor: step == .passed, level: transaction.level)
             try transaction.insert(family, at: .session(session, of: user))
             return try await self.grant(token, family, credentials, transaction)
         }.value
@@ -98,6 +99,7 @@ extension Accounts {
             let key = DomainKey.session(token.session, of: token.user)
             guard var family = try await transaction.record(SessionFamily.self, at: key)?.record else { return nil }
             let now = try await transaction.now()
+            if try await hasOutlived(family, at: now, transaction) { return nil }
             try await Self.allowDiskReserve(ifAdmin: token.user, transaction)
             switch family.present(token, salt: salt, now: now, secrets) {
             case .rotated(let next):
@@ -222,7 +224,8 @@ extension Accounts {
             session: token.session,
             epoch: credentials.epoch,
             refreshToken: token,
-            needsSecondFactor: roles != user.record.roles
+            needsSecondFactor: roles != user.record.roles,
+            hasPassedSecondFactor: family.hasPassedSecondFactor
         )
     }
 

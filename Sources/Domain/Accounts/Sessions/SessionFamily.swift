@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import KVStore
 
 /// The rotating refresh tokens of one session. Each is valid once and yields the next.
 ///
@@ -19,6 +20,8 @@ struct SessionFamily: Record {
     private var rotatedAt: Instant?
     private(set) var expiresAt: Instant
     var hasPassedSecondFactor = false
+    /// When the user last proved who they are. Nil if that was below ``FeatureLevel/staffLogins``.
+    private var loginAt: Instant?
     var unknownFields = UnknownFields()
 
     /// The grace period in which a use may be repeated.
@@ -89,6 +92,17 @@ struct SessionFamily: Record {
         return .reused
     }
 
+    // MARK: The login
+
+    mutating func recordLogin(at now: Instant, withSecondFactor: Bool, level: FeatureLevel) {
+        hasPassedSecondFactor = withSecondFactor
+        if level >= .staffLogins { loginAt = now }
+    }
+
+    func hasLoggedIn(within limit: Duration, of now: Instant) -> Bool {
+        loginAt.map { now.duration(since: $0) < limit } ?? false
+    }
+
     // MARK: Session keys
 
     /// Returns whether a key belongs to this session and the session has not expired.
@@ -128,6 +142,7 @@ struct SessionFamily: Record {
         rotatedAt = try reader.instant(ifPresent: 7)
         expiresAt = try reader.instant(8)
         hasPassedSecondFactor = try reader.flag(ifPresent: 9) ?? false
+        loginAt = try reader.instant(ifPresent: 10)
     }
 
     func write(to writer: inout RecordWriter) {
@@ -140,5 +155,6 @@ struct SessionFamily: Record {
         writer.instant(7, rotatedAt)
         writer.instant(8, expiresAt)
         writer.flag(9, hasPassedSecondFactor ? true : nil)
+        writer.instant(10, loginAt)
     }
 }

@@ -67,7 +67,7 @@ extension Accounts {
         let snapshot = try await services.database.snapshot()
         let now = snapshot.timestamp.instant
         guard let family = try await snapshot.record(SessionFamily.self, at: .session(key.session, of: key.user)),
-            family.record.admits(key, now: now, secrets),
+            family.record.admits(key, now: now, secrets), try await !hasOutlived(family.record, at: now, snapshot),
             let credentials = try await snapshot.record(Credentials.self, at: .credentials(key.user)),
             let user = try await snapshot.record(User.self, at: .user(key.user))
         else { throw Self.sessionEnded }

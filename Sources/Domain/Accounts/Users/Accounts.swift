@@ -222,12 +222,17 @@ public struct Accounts: Sendable {
         }
         let committed = try await services.database.transact { transaction in
             let old = try await Self.current(id, version, transaction)
+            let action = SensitiveAction.rolesChanged(from: old.roles, to: roles)
+            try await services.recordSensitive(action, by: actor.user, subject: id.rawValue, in: transaction)
             var user = old
             user.roles = roles
             try await transaction.updateAgentIndex(user)
             user.updatedAt = try await transaction.now()
             try await transaction.save(user, replacing: old)
             var credentials = try await Self.credentials(id, transaction)
+            if roles.subtracting(old.roles).contains(.admin), transaction.level >= .staffLogins {
+                (credentials.promotedAt, credentials.promotedBy) = (user.updatedAt, actor.user)
+            }
             credentials.beginEpoch()
             transaction.put(credentials, at: .credentials(id))
             let revocation = Revocation.epoch(of: id, credentials)

@@ -18,6 +18,9 @@ package struct Credentials: Record {
     package private(set) var floor: UInt64
     /// The session whose tokens are valid from the floor on.
     private(set) var keptSession: SessionID?
+    /// When the user last became an admin, and through whom. Both belong to ``FeatureLevel/staffLogins``.
+    var promotedAt: Instant?
+    var promotedBy: UserID?
     package var unknownFields = UnknownFields()
 
     init(passwordHash: String) {
@@ -31,6 +34,8 @@ package struct Credentials: Record {
         epoch = try reader.number(2)
         floor = try reader.number(3)
         keptSession = try reader.id(ifPresent: 4)
+        promotedAt = try reader.instant(ifPresent: 5)
+        promotedBy = try reader.id(ifPresent: 6)
         guard floor <= epoch else { throw RecordError("credentials have a floor above their epoch") }
     }
 
@@ -39,6 +44,8 @@ package struct Credentials: Record {
         writer.number(2, epoch)
         writer.number(3, floor)
         writer.id(4, keptSession)
+        writer.instant(5, promotedAt)
+        writer.id(6, promotedBy)
     }
 
     /// Returns whether a session's token from the given epoch is valid.

@@ -73,11 +73,7 @@ package struct Books: Sendable {
     /// Like ``summary(of:)``, and records the export in the activity log.
     package func export(_ selection: Selection) async throws -> BookSummary {
         let summary = try await summary(of: selection)
-        try await services.recordActivity(
-            ActivityAction("books-exported", "exported the books"),
-            by: user,
-            for: organization
-        )
+        try await services.recordSensitive(.booksExported, by: user, for: organization)
         return summary
     }
 

@@ -46,7 +46,7 @@ extension GiftAid {
     package func export(_ id: GiftAidClaimID) async throws -> GiftAidSchedule {
         let found = try await schedule(id)
         if found.claim.isWithdrawn { throw DomainError(.conflict, "claim-withdrawn", "The claim is withdrawn.") }
-        try await services.recordActivity(.claimExported, by: user, for: organization, subject: id.rawValue)
+        try await services.recordSensitive(.claimExported, by: user, for: organization, subject: id.rawValue)
         return found
     }
 

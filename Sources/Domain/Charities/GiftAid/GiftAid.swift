@@ -107,5 +107,4 @@ extension ActivityAction {
     static let giftIncluded = Self("gift-aid-included", "included a gift in Gift Aid again")
     static let claimMade = Self("gift-aid-claimed", "made a Gift Aid claim")
     static let claimWithdrawn = Self("gift-aid-withdrawn", "withdrew a Gift Aid claim")
-    static let claimExported = Self("gift-aid-exported", "exported a Gift Aid claim")
 }

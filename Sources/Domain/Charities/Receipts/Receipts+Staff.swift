@@ -68,7 +68,7 @@ extension Receipts {
         for user: UserID
     ) async throws -> @Sendable ([UInt8]?) async throws -> Page<Receipt> {
         let snapshot = try await snapshot(of: id, for: user)
-        try await services.recordActivity(.receiptsExported, by: user, for: id)
+        try await services.recordSensitive(.receiptsExported, by: user, for: id)
         return { cursor in
             let page: Page<Stored<Receipt>> =
                 try await snapshot.records(under: ReceiptKeys.register(of: id), PageRequest(limit: 100, after: cursor))
@@ -220,7 +220,6 @@ extension Receipts {
 }
 
 extension ActivityAction {
-    fileprivate static let receiptsExported = ActivityAction("receipts-exported", "exported the receipts")
     fileprivate static let receiptReplaced = ActivityAction("receipt-replaced", "replaced a receipt")
     fileprivate static let receiptResent = ActivityAction("receipt-resent", "mailed a receipt")
     fileprivate static let receiptSettingsChanged =

@@ -54,6 +54,7 @@ extension YearlyStatements {
                 }
             letters.append((documents.filter(\.isValid), language))
         }
+        try await services.recordSensitive(.lettersExported, by: user, for: id)
         return letters
     }
 

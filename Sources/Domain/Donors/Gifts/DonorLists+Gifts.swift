@@ -24,7 +24,7 @@ extension DonorLists {
         for user: UserID
     ) async throws -> Export<ReceivedGift> {
         let reader = try await reader(of: organization, filter, for: user)
-        try await context.services.recordActivity(.giftsExported, by: user, for: organization, event: filter.event)
+        try await context.services.recordSensitive(.giftsExported, by: user, for: organization, event: filter.event)
         let giftAid = try await receipts?.giftAidLookup(of: organization, in: reader.snapshot)
         return { cursor in
             let page = try await withCurrentConsent(reader, filter, PageRequest(limit: 500, after: cursor))

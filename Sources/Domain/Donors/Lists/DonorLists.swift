@@ -61,7 +61,7 @@ package struct DonorLists: Sendable {
         for user: UserID
     ) async throws -> Export<DonorSummary> {
         let scope = try await scope(organization, user)
-        try await context.services.recordActivity(.donorsExported, by: user, for: organization)
+        try await context.services.recordSensitive(.donorsExported, by: user, for: organization)
         return { try await Self.donors(in: scope, search, mode, PageRequest(limit: 500, after: $0)) }
     }
 

@@ -2,7 +2,10 @@
 ///
 /// A confirmation can reach a stranger and is exempt from the daily limit, so it quotes nothing but the username.
 extension Notices {
-    static let ofAccountSecurity = [confirmEmail, emailChanged, confirmPhone, secondFactorAdded, secondFactorRemoved]
+    static let ofAccountSecurity = [
+        confirmEmail, emailChanged, confirmPhone, secondFactorAdded, secondFactorRemoved, siteSecurity,
+        organizationSecurity,
+    ]
 
     static let confirmEmail = Notice(
         90,

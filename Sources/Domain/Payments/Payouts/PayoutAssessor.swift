@@ -10,16 +10,20 @@ internal import KVStore
 struct PayoutAssessor: Sendable {
     private let snapshot: Snapshot
     private let organizers: any Organizers
+    /// Whether another bank account than the saved one is a risk, and not only a warning.
+    private let isStrict: Bool
     private let shortfalls: [EventShortfall]
     private let trace: RefundTrace
 
     init(
         _ snapshot: Snapshot,
         organizers: any Organizers,
+        isStrict: Bool = false,
         maxTracedPages: Int = RefundTrace.maxPages
     ) async throws(TransactionError) {
         self.snapshot = snapshot
         self.organizers = organizers
+        self.isStrict = isStrict
         shortfalls = try await snapshot.eventShortfalls()
         trace = try await RefundTrace(
             from: shortfalls.filter(\.exceedsFees).map(\.event),
@@ -42,10 +46,21 @@ struct PayoutAssessor: Sendable {
             let event = try await snapshot.requiredEvent(payout.event)
             let owners = try await owners(of: event)
             risks += try await standing(of: event, for: payout)
+            if isStrict, let risk = try await otherBankAccount(of: payout, event) { risks.append(risk) }
             risks += try await eventDebts(of: event.organizationID, owners: owners, except: event.id)
             risks += try await walletDebts(of: owners)
         }
         return risks.filter { !payout.hasAccepted($0) }
+    }
+
+    /// Any manager can name an account in a request, but only an owner can save one.
+    func otherBankAccount(of payout: Payout, _ event: Event) async throws(TransactionError) -> PayoutRisk? {
+        guard let id = event.namedOrganization,
+            let saved = try await snapshot.record(SavedBankAccount.self, at: SavedBankAccount.key(id))?.record,
+            !saved.matches(payout.bankAccount)
+        else { return nil }
+        let detail = "The bank account is not the one that the organization's owners have saved."
+        return PayoutRisk(.otherBankAccount, extent: saved.savedAt.milliseconds, detail)
     }
 
     /// Names no wallet and no amount, because the payment may be an anonymous donation.

@@ -16,6 +16,7 @@ struct PayoutRisk: Hashable, Sendable {
         case requesterBlocked = "requester-blocked"
         case requesterRemoved = "requester-removed"
         case dataGap = "data-gap"
+        case otherBankAccount = "other-bank-account"
     }
 
     let reason: Reason

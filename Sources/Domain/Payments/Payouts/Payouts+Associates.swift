@@ -42,6 +42,7 @@ extension Payouts {
             )
             try Ledger.hold(transfer, since: now, in: txn)
             try await txn.insert(payout)
+            try await recordRequest(of: payout, nil, in: txn)
             try AssociatePayoutChanged(payout).schedule(at: now, in: txn)
             return .concluded(.answered(answer(payout)))
         } explaining: { _, _ in
@@ -86,6 +87,7 @@ extension Payouts {
             }
             try payout.accept(risks, by: decision, services)
             decision.record(in: &payout)
+            try await record(decision, on: payout, nil, in: txn)
             try await Self.store(payout, replacing: old, entries: entries, in: txn)
             try AssociatePayoutChanged(payout).schedule(at: try await txn.now(), in: txn)
             return payout

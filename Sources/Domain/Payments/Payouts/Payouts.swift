@@ -13,6 +13,8 @@ public struct Payouts: Sendable {
     let reserveProviders: [any SalesReserveProvider.Type]
     /// Nil if the service is used on its own, without payments.
     var ledger: LedgerIdentity?
+    /// See ``SecurityPolicy/hasStrictStaffLogins``.
+    var isStrict = false
 
     package init(_ services: Services, organizers: any Organizers, capabilities: [any Capability.Type]) {
         self.services = services
@@ -96,7 +98,7 @@ public struct Payouts: Sendable {
         try txn.add(order.amount, to: EventFunds.spent(.paidOut, from: order.purse, of: order.event).bytes)
         try await txn.insert(payout)
         try await txn.publishStatus(of: payout)
-        try await recordActivity(.payoutRequested, of: payout, event, by: order.requester, in: txn)
+        try await recordRequest(of: payout, event, in: txn)
         try await notifyOwners(of: payout, event, in: txn)
         return payout
     }
@@ -177,9 +179,7 @@ public struct Payouts: Sendable {
             txn.check(eventKey.bytes, .hasVersion(event.version))
             for floor in clearance.floors { try floor.require(in: txn) }
             decision.record(in: &payout)
-            if decision.step == .cancel {
-                try await recordActivity(.payoutCancelled, of: payout, event.record, by: decision.user, in: txn)
-            }
+            try await record(decision, on: payout, event.record, in: txn)
             try await write(payout, replacing: old, of: event.record, entries: entries, in: txn)
             return payout
         }.value

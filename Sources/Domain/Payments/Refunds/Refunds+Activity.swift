@@ -35,29 +35,7 @@ extension Refunds {
     }
 }
 
-extension Payouts {
-    func recordActivity(
-        _ action: ActivityAction,
-        of payout: Payout,
-        _ event: Event,
-        by user: UserID,
-        in txn: Transaction
-    ) async throws {
-        try await services.recordActivity(
-            action,
-            by: user,
-            for: event.organizationID,
-            event: event.id,
-            subject: payout.id.rawValue,
-            amount: payout.money,
-            in: txn
-        )
-    }
-}
-
 extension ActivityAction {
     fileprivate static let giftRefunded = ActivityAction("gift-refunded", "refunded a gift")
     fileprivate static let ticketsRefunded = ActivityAction("tickets-refunded", "refunded tickets")
-    static let payoutRequested = ActivityAction("payout-requested", "asked for a payout")
-    static let payoutCancelled = ActivityAction("payout-cancelled", "took back a payout")
 }

@@ -188,7 +188,7 @@ package struct GuestList: Sendable {
         let snapshot = try await context.services.database.snapshot()
         let event = try await context.event(id, organizedBy: user, or: .notFound, in: snapshot)
         let sales = try await snapshot.record(TicketSales.self, at: TicketKeys.sales(of: id))?.record
-        try await context.services.recordActivity(.guestsExported, by: user, for: event.organizationID, event: id)
+        try await context.services.recordSensitive(.guestsExported, by: user, for: event.organizationID, event: id)
         let asked = sales?.questions ?? TicketQuestions()
         let removed = asked.archived.map { TicketQuestion(id: $0.id, $0.label + " (removed)") }
         let hasPaddles = try await snapshot.hasRows(under: Table.paddles.rows(ownedBy: id))
@@ -272,7 +272,6 @@ extension TicketID {
 }
 
 extension ActivityAction {
-    static let guestsExported = ActivityAction("guests-exported", "exported the guest list")
     static let ticketQuestionsChanged = ActivityAction("ticket-questions-changed", "changed the questions for guests")
     static let ticketTypeCreated = ActivityAction("ticket-type-created", "added a ticket type")
     static let ticketTypeChanged = ActivityAction("ticket-type-changed", "changed a ticket type")

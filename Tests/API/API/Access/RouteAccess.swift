@@ -166,6 +166,7 @@ enum RouteAccess: Sendable {
 
         "GET /v1/users": .admins, "GET /v1/users/:id": .admins, "PUT /v1/users/:id/roles": .admins,
         "DELETE /v1/users/:id/sessions": .admins,
+        "GET /v1/security-log": .admins,
         "GET /v1/users/:id/second-factor": .admins, "DELETE /v1/users/:id/second-factor": .admins,
         "GET /v1/users/me/second-factor": .ownData, "POST /v1/users/me/second-factor": .ownData,
         "POST /v1/users/me/second-factor/activate": .ownData, "POST /v1/users/me/second-factor/remove": .ownData,

@@ -18,6 +18,8 @@ extension RouteAccess.Part {
             "GET /v1/organizations/:id/invitations": .users(foreign: 403),
             "DELETE /v1/organizations/:id/invitations/:invitation": .users(foreign: 403),
             "POST /v1/users/me/memberships": .ownData,
+            "GET /v1/organizations/:id/second-factor": .users(foreign: 403),
+            "PUT /v1/organizations/:id/second-factor": .users(foreign: 403),
             "GET /v1/organizations/:id/activity": .users(foreign: 403),
             "GET /v1/organizations/:id/notification-settings": .users(foreign: 403),
             "PUT /v1/organizations/:id/notification-settings": .users(foreign: 403),
@@ -32,12 +34,14 @@ extension RouteAccess.Part {
             "GET /v1/organizations/:id/year-end/letters": .users(foreign: 403),
         ],
         bodies: [
+            "PUT /v1/organizations/:id/second-factor": #"{"required": true}"#,
             "PUT /v1/events/:event/organization": #"{"organizationId": "5"}"#,
             "POST /v1/organizations/:id/invitations": #"{"email": "ada@example.org", "role": "owner"}"#,
             "PUT /v1/organizations/:id/notification-settings": #"{"frequency": "daily"}"#,
             "POST /v1/organizations/:id/statement-mailings": #"{"year": 2020}"#,
             "POST /v1/organizations/:id/year-end": #"{"year": 2020, "task": "check"}"#,
         ],
+        loggedReads: ["GET /v1/organizations/:id/year-end/letters"],
         create: { user, client, ids in
             let uri = "/v1/organizations/\(ids["organizations"] ?? "")/invitations"
             let body = #"{"email": "ada@example.org", "role": "member"}"#

@@ -50,7 +50,8 @@ extension RouteAccess.Part {
             "PUT /v1/reservations/:reservation/commitments/consent": #"{"showName": true}"#,
             "POST /v1/reservations/:reservation/commitments/payment":
                 #"{"amount": 100, "source": {"type": "card", "token": "tok_ok"}}"#,
-        ]
+        ],
+        loggedReads: ["GET /v1/events/:event/commitments/export"]
     ) { user, client, ids in
         let (event, party) = ("/v1/events/\(ids["events"] ?? "")", ids["reservations"] ?? "")
         (ids["parties"], ids["promisers"], ids["tables"]) = (party, party, "1")

@@ -18,7 +18,8 @@ extension RouteAccess.Part {
             "GET /v1/report-schedules/:schedule": .users(foreign: 404),
             "PATCH /v1/report-schedules/:schedule": .users(foreign: 404),
             "DELETE /v1/report-schedules/:schedule": .users(foreign: 404),
-        ]
+        ],
+        loggedReads: ["GET /v1/reports/:report/file"]
     ) { user, client, ids in
         let bodies = [
             "reports": #"{"report": "donations", "format": "csv"}"#,

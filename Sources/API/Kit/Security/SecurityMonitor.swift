@@ -1,0 +1,143 @@
+internal import DomainAPIKeys
+internal import DomainAccounts
+internal import DomainCore
+package import Logging
+internal import NIOConcurrencyHelpers
+package import ServiceLifecycle
+
+/// Writes a node's security events to its JSON log, and stores those that have no transaction of their own.
+///
+/// Anybody can cause a refusal, so refusals are counted in memory and stored in one bounded commit a minute. A restart
+/// loses the counts of that minute, but not their lines in the JSON log.
+package final class SecurityMonitor: Service {
+    private struct Key: Hashable {
+        let action: ActivityAction
+        let actor: UserID?
+    }
+
+    /// The most tallies of one kind that name an account. Further accounts share one without a name.
+    package static let maxAccountsPerAction = 20
+    private static let flushInterval = Duration.seconds(60)
+    private static let flushesPerSweep = 60
+
+    /// Nil on a node without users.
+    private let services: Services?
+    private let logger = NIOLockedValueBox<Logger?>(nil)
+    private let tallies = NIOLockedValueBox<[Key: SecurityLog.Tally]>([:])
+
+    init(_ services: Services?) { self.services = services }
+
+    package func write(to logger: Logger) { self.logger.withLockedValue { $0 = logger } }
+
+    // MARK: Events
+
+    /// Writes a line for a successful authentication or a new password. These are not stored.
+    func accepted(_ action: String, account: String, client: String?, factors: String? = nil) {
+        line(.info, action, ["account": account, "client": client, "factors": factors])
+    }
+
+    /// - Parameter account: The id of an existing account. Never pass a typed name, which may be a password.
+    func refused(_ action: ActivityAction, account: String?, client: String?) {
+        line(.notice, action.name, ["account": account, "client": client])
+        count(.init(action, in: .refusals, by: account.flatMap { UserID($0) }), client: client)
+    }
+
+    /// Counts a login that was refused without a check. It costs the client nothing, so only the first has a line.
+    func throttled(client: String) {
+        guard count(.init(.loginThrottled, in: .refusals, by: nil), client: client) == 1 else { return }
+        line(.notice, ActivityAction.loginThrottled.name, ["client": client])
+    }
+
+    /// Counts a page of a backup. A backup must work on full disks, so it cannot wait for a commit.
+    package func backupRead(_ context: APIContext) {
+        var tally = SecurityLog.Tally(.backupRead, in: .actions, by: context.caller?.user)
+        tally.keyID = context.caller?.key?.id.rawValue
+        guard count(tally, client: context.remoteAddress) == 1 else { return }
+        line(.notice, tally.action.name, ["account": context.caller?.id, "client": context.remoteAddress])
+    }
+
+    /// Writes a line for each sensitive action of a request that has taken effect, or may have.
+    func report(_ entries: [SecurityEntry], requestID: String) async {
+        guard !entries.isEmpty, let services else { return }
+        let committed = try? await SecurityLog(services).committed(among: entries)
+        for entry in committed ?? Array(entries.suffix(1)) {
+            let fields: KeyValuePairs<String, String?> = [
+                "description": entry.action.phrase, "account": entry.actor?.description, "client": entry.client,
+                "organization": entry.organization?.description, "subject": entry.subject?.description,
+                "apiKey": entry.keyID?.description, "requestId": requestID,
+                "outcome": committed == nil ? "unknown" : nil,
+            ]
+            line(.notice, entry.action.name, fields)
+        }
+    }
+
+    private func line(_ level: Logger.Level, _ action: String, _ fields: KeyValuePairs<String, String?>) {
+        var metadata: Logger.Metadata = ["security": .string(action)]
+        for case (let name, let value?) in fields { metadata[name] = .string(value) }
+        logger.withLockedValue { $0 }?.log(level: level, "Security event.", metadata: metadata)
+    }
+
+    // MARK: Tallies
+
+    /// Returns the tally's count since the last flush.
+    @discardableResult
+    private func count(_ tally: SecurityLog.Tally, client: String?) -> UInt64 {
+        var tally = tally
+        (tally.count, tally.client, tally.last) = (1, client, services?.now)
+        return merge(tally)
+    }
+
+    @discardableResult
+    private func merge(_ new: SecurityLog.Tally) -> UInt64 {
+        tallies.withLockedValue { tallies in
+            var key = Key(action: new.action, actor: new.actor)
+            if tallies[key] == nil, tallies.keys.count(where: { $0.action == new.action }) >= Self.maxAccountsPerAction
+            {
+                key = Key(action: new.action, actor: nil)
+            }
+            var tally = tallies[key] ?? SecurityLog.Tally(new.action, in: new.list, by: key.actor)
+            (tally.client, tally.keyID, tally.last) = (new.client, new.keyID, new.last)
+            tally.count += new.count
+            tallies[key] = tally
+            return tally.count
+        }
+    }
+
+    /// Stores the tallies. After a failure they are kept for the next time, so an unknown outcome may count twice.
+    package func flush() async {
+        guard let services else { return }
+        let taken = tallies.withLockedValue { tallies in
+            defer { tallies = [:] }
+            return Array(tallies.values)
+        }
+        do {
+            try await SecurityLog(services).append(taken)
+        } catch {
+            for tally in taken { merge(tally) }
+        }
+    }
+
+    /// Stores the tallies and deletes expired entries, until graceful shutdown.
+    package func run() async throws {
+        try? await cancelWhenGracefulShutdown {
+            for round in 1... {
+                try await Task.sleep(for: Self.flushInterval)
+                await self.flush()
+                guard round.isMultiple(of: Self.flushesPerSweep), let services = self.services else { continue }
+                // The next sweep finds whatever this one leaves.
+                try? await SecurityLog(services).removeExpired()
+            }
+        }
+    }
+}
+
+extension ActivityAction {
+    static let wrongPassword = ActivityAction("wrong-password", "was refused: wrong password")
+    static let unknownAccount = ActivityAction("unknown-account", "was refused: no such account")
+    static let wrongCode = ActivityAction("wrong-code", "was refused: right password, but wrong code")
+    static let blockedLogin = ActivityAction("blocked-account", "was refused: the account is blocked")
+    static let actionRefused =
+        ActivityAction("action-refused", "was refused an action: no recent login, no second factor, or too new a right")
+    fileprivate static let loginThrottled = ActivityAction("login-throttled", "was refused: too many attempts")
+    fileprivate static let backupRead = ActivityAction("backup-read", "read a page of a full backup")
+}

@@ -1,0 +1,91 @@
+package import DomainCore
+package import KVStore
+internal import Synchronization  // impure: the tasks of one request share its findings
+
+/// How the caller of the current request has authenticated, and what the request has to report to the log.
+package final class ActingLogin: Sendable {
+    /// Bound for every authenticated request. It is nil in jobs, which act on a right that was checked earlier.
+    @TaskLocal package static var current: ActingLogin?
+
+    package enum Credential: Sendable {
+        case session(SessionID, of: UserID)
+        /// An operator account. It has no second factor.
+        case operatorAccount(isRecent: Bool)
+        /// Its scopes decide what it may do. Creating it was a sensitive action.
+        case apiKey
+    }
+
+    package struct Findings: Sendable {
+        /// The entries of all attempted transactions. They may not have committed.
+        package var entries: [SecurityEntry] = []
+        /// Whether the caller lacked a role only because they have no second factor.
+        package var hasWithheldRole = false
+    }
+
+    private let credential: Credential
+    private let isStrict: Bool
+    let client: String?
+    private let state = Mutex(Findings())
+
+    package init(_ credential: Credential, isStrict: Bool, client: String?) {
+        self.credential = credential
+        self.isStrict = isStrict
+        self.client = client
+    }
+
+    package var findings: Findings { state.withLock { $0 } }
+
+    func note(_ entry: SecurityEntry) { state.withLock { $0.entries.append(entry) } }
+
+    /// Returns whether a user is the caller, and lacks the second factor that an organization requires.
+    package func withholdsRole(
+        of user: UserID,
+        in organization: OrganizationID,
+        _ view: some RecordView
+    ) async throws(TransactionError) -> Bool {
+        guard case .session(_, user) = credential, organization != .personal(user),
+            try await view.organization(organization)?.requiresSecondFactor == true,
+            try await view.activeFactor(of: user) == nil
+        else { return false }
+        state.withLock { $0.hasWithheldRole = true }
+        return true
+    }
+
+    /// - Throws: `recent-login-needed`, `second-factor-needed`, `waiting-period`, or a store error.
+    func require(_ proof: SensitiveAction.Proof, for organization: OrganizationID?, _ txn: Transaction) async throws {
+        guard proof != .nothing else { return }
+        switch credential {
+        case .apiKey: return
+        case .operatorAccount(let isRecent):
+            if isStrict, !isRecent { throw DomainError.recentLoginNeeded }
+        case .session(let session, let user):
+            // An admin acts for an organization without a role in it.
+            if let organization, try await withholdsRole(of: user, in: organization, txn) {
+                throw DomainError.organizationNeedsSecondFactor
+            }
+            guard isStrict else { return }
+            if proof == .password, try await txn.activeFactor(of: user) == nil { return }
+            if proof == .establishedFactor { try await Self.requireEstablished(user, in: organization, txn) }
+            // Adding a factor ends the other sessions, so a session of a user with one has passed it.
+            let family = try await txn.record(SessionFamily.self, at: .session(session, of: user))?.record
+            guard try await family?.hasLoggedIn(within: StaffLogins.recency, of: txn.now()) == true else {
+                throw DomainError.recentLoginNeeded
+            }
+        }
+    }
+
+    /// A stolen password could add a factor, or give the role to an account that has an old one. Both must wait.
+    private static func requireEstablished(_ user: UserID, in id: OrganizationID?, _ txn: Transaction) async throws {
+        guard let factor = try await txn.activeFactor(of: user) else { throw DomainError.secondFactorNeeded }
+        let now = try await txn.now()
+        try StaffLogins.requireWaited(since: factor.createdAt, at: now, "You added your second factor")
+        if let id, let member = try await txn.record(Membership.self, at: .members(id).appending(user))?.record,
+            member.role == .owner
+        {
+            try StaffLogins.requireWaited(since: member.promotedAt, at: now, "You became an owner")
+        } else {
+            let credentials = try await txn.credentials(of: user)
+            try StaffLogins.requireWaited(since: credentials?.promotedAt, at: now, "You became an admin")
+        }
+    }
+}

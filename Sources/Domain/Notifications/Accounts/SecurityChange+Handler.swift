@@ -1,0 +1,48 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import KVStore
+
+extension SecurityChange {
+    /// The actor is notified too, because somebody else may have used their password.
+    static func handler() -> JobHandler {
+        JobHandler.commit(SecurityChange.self) { job, run in
+            guard let id = job.entry.organization else { return try await job.notifyAdmins(run) }
+            // A personal organization has no record, and its user's name must not be stored in a notification.
+            let name = try await run.snapshot.organization(id)?.name
+            let facts = job.facts + (name.map { [.variant("named"), NoticeArgument("organization", .text($0))] } ?? [])
+            let subject = NoticeSubject("activity", id.rawValue)
+            return { txn in
+                try await txn.notifyOwners(
+                    of: id,
+                    Notices.organizationSecurity,
+                    about: subject,
+                    facts: facts,
+                    at: run.now
+                )
+            }
+        }
+    }
+
+    private var facts: [NoticeArgument] {
+        let facts = [
+            NoticeArgument("change", .text(announcement)), NoticeArgument("time", .instant(entry.at)),
+            NoticeArgument("actor", .text(entry.actor?.description ?? "")),
+        ]
+        guard let user = entry.affectedUser else { return facts }
+        return facts + [.variant("user"), NoticeArgument("user", .text(user.description))]
+    }
+
+    private func notifyAdmins(_ run: JobRun) async throws -> JobChanges {
+        var admins = try await IncidentRaised.admins(in: run.snapshot).filter { $0 != entry.affectedUser }
+        // Otherwise an admin could remove the only other one without a witness.
+        if announcement == SensitiveAction.Announcement.adminRemoved.rawValue, let user = entry.affectedUser {
+            admins.append(user)
+        }
+        let id = try await run.mint(1)[0]
+        let subject = NoticeSubject("security-log", id)
+        let recipients = admins
+        return { txn in
+            try txn.notify(recipients, Notices.siteSecurity, about: subject, facts: facts, revision: id, at: run.now)
+        }
+    }
+}

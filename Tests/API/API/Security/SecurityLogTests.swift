@@ -1,0 +1,106 @@
+import Domain
+import HTTPTypes
+import HummingbirdTesting
+import KVStore
+import Logging
+import ModelStore
+import NIOConcurrencyHelpers
+import NIOCore
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APIKit
+@testable import APITestSupport
+
+@Suite struct SecurityLogTests {
+    private static func log(_ query: String, _ client: TestServer.Client) async throws -> [ReadJSON] {
+        try #require(try await client.send(.get, "/v1/security-log?" + query).json["items"].array)
+    }
+
+    @Test func theJSONLogHasEachEventOnceAndNothingThatWasTyped() async throws {
+        let lines = NIOLockedValueBox<[String]>([])
+        let logger = Logger(label: "test") { label in
+            JSONLogHandler(label: label, level: .info) { line in
+                lines.withLockedValue { $0.append(String(buffer: line)) }
+            }
+        }
+        try await TestServer(logger: logger).test { client async throws in
+            let ada = try await client.user("ada")
+            _ = try await client.login("ada", "hunter2")
+            _ = try await client.login("hunter2", "ada")
+            let id = try await client.post("/v1/organizations", strings: ["name": "A"], as: ada).json["id"].string ?? ""
+            for _ in 0..<2 {
+                let headers: HTTPFields = [.authorization: ada.authorization, .idempotencyKey: "once"]
+                let body = #"{"email": "hunter2@example.org", "role": "owner"}"#
+                expect(
+                    try await client.send(.post, "/v1/organizations/\(id)/invitations", headers, body: body).status
+                        == 201
+                )
+            }
+            let written = lines.withLockedValue { $0 }
+            let events = written.map { ReadJSON(Array($0.utf8)) }.filter { $0["security"].string != nil }
+            #expect(
+                events.map { $0["security"].string } == [
+                    "login", "wrong-password", "unknown-account", "invitation-sent",
+                ]
+            )
+            #expect(events.map { $0["account"].string } == [ada.id, ada.id, nil, ada.id])
+            #expect(!written.joined().contains("hunter2"))
+        }
+    }
+
+    @Test func aFloodOfWrongPasswordsIsOneBoundedCommit() async throws {
+        let server = try await TestServer()
+        try await server.test { client async throws in
+            let ada = try await client.user("ada")
+            let before = server.backend.contents
+            for _ in 0..<20 { _ = try await client.login("ada", "wrong") }
+            for account in 1...1_000 {
+                server.users.securityLog.refused(.wrongPassword, account: "\(900_000 + account)", client: "192.0.2.1")
+            }
+            #expect(server.backend.contents == before)
+            let trips = await server.backend.trips { await server.users.securityLog.flush() }
+            #expect(trips.count { if case .commit = $0 { true } else { false } } == 1)
+
+            let all = try await Self.log("list=refusals", client)
+            #expect(all.count == SecurityMonitor.maxAccountsPerAction + 2)
+            #expect(all.compactMap { $0["count"].int }.reduce(0, +) == 1_020)
+            let own = try await Self.log("list=refusals&userId=\(ada.id)", client)
+            #expect(own.map { $0["count"].int } == [5] && own.first?["username"].string == "ada")
+            let browser = Browser(client.client)
+            _ = try await browser.send(browser.open("/sign-in").form(), ["username": "admin", "password": "secret"])
+            expect(
+                try await browser.open("/console/security-log/refusals").text.contains(
+                    "ada was refused: wrong password"
+                )
+            )
+        }
+    }
+
+    @Test func entriesFollowErasureAndExpire() async throws {
+        let server = try await TestServer()
+        try await server.test(.live) { client async throws in
+            let ada = try await client.user("ada")
+            _ = try await client.login("ada", "wrong")
+            expect(try await Self.log("list=refusals", client).first?["client"].string != nil)
+            expect(try await client.send(.get, "/v1/users/me/export", as: ada).json["securityLog"].array?.count == 1)
+            // This one is still in memory at the erasure.
+            _ = try await client.login("ada", "wrong")
+            let body = #"{"password": "\#(ada.password)"}"#
+            expect(try await client.send(.delete, "/v1/users/me", as: ada, body: body).status == 204)
+            await server.users.securityLog.flush()
+
+            for (days, count) in [(29, 3), (2, 1), (370, 0)] {
+                server.backend.advance(by: .seconds(86_400 * days))
+                try await SecurityLog(server.platform.services).removeExpired()
+                let left = try await Self.log("", client) + Self.log("list=refusals", client)
+                #expect(
+                    left.count == count
+                        && left.allSatisfy { $0["client"].string == nil && $0["username"].string == nil }
+                )
+            }
+            expect(try await Verification(server.platform.services.database).run().breaches.isEmpty)
+        }
+    }
+}

@@ -1,0 +1,130 @@
+import Domain
+import KVStore
+import ModelStore
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APIFrame
+@testable import APITestSupport
+
+/// Performs every sensitive action, first with an old login and then with a recent one.
+@Suite struct SensitiveActionTests {
+    /// `ACTION USER | ROUTE | PAGE [FIELDS]`. The steps build on each other.
+    private static let steps = """
+        gifts-exported owner | GET {org}/gifts.csv | {org}/gifts.csv
+        donors-exported owner | GET {org}/donors.csv | {org}/donors.csv
+        receipts-exported owner | GET {org}/receipts.csv | {org}/receipts.csv
+        books-exported owner | GET {org}/books.csv | {org}/books/export
+        gift-aid-exported owner | GET {org}/gift-aid/claims/{claims}/schedule.csv | {org}/gift-aid/claims/{claims}/schedule.csv
+        letters-exported owner | GET {org}/year-end/letters | {org}/statements/letters.pdf
+        guests-exported owner | GET /events/{events}/guests/export | /organize/{events}/guests.csv
+        commitments-exported owner | GET /events/{events}/commitments/export | /organize/{events}/commitments.csv
+        report-exported owner | GET /reports/{reports}/file | /reports/{reports}/file
+        invitation-sent owner | POST {org}/invitations {"email": "a@example.org", "role": "owner"} \
+        | {org}/team email=a@example.org&role=owner
+        member-role-set owner | PUT {org}/members/{tom} {"role": "manager"} | {org}/team/{tom} role=manager
+        member-removed owner | DELETE {org}/members/{tom} | {org}/team/{tom} step=remove
+        api-key-created owner | POST /api-keys {"name": "A", "organizationId": "{organizations}", "scopes": ["gifts:read"]} \
+        | {org}/api-keys name=A&gifts:read=on
+        api-key-revoked owner | DELETE /api-keys/{api-keys} | {org}/api-keys/{api-keys}/revoke step=revoke
+        second-factor-required owner | PUT {org}/second-factor {"required": true} | {org}/second-factor required=yes
+        second-factor-waived owner | PUT {org}/second-factor {"required": false} | {org}/second-factor required=no
+        payout-requested owner | POST /events/{events}/payouts {"from": "gifts", "amount": 100, "bankAccount": "Ours"} \
+        | /organize/{events}/money amount=1&bankAccount=Ours
+        payout-rejected admin | POST /payouts/{first}/reject {"reason": "No"} | /console/payouts/{first} step=reject&reason=No
+        payout-approved admin | POST /payouts/{second}/approve | /console/payouts/{second} step=approve
+        payout-paid admin | POST /payouts/{second}/pay {"bankReference": "R"} | /console/payouts/{second} step=pay&bankReference=R
+        payout-failed admin | POST /payouts/{third}/fail {"reason": "No"} | /console/payouts/{third} step=fail&reason=No
+        bank-account-changed owner | PUT {org}/bank-account {"bankAccount": "Ours"} \
+        | {org}/profile name=Water&taxYearMonth=1&taxYearDay=1&bankAccount=Ours
+        user-roles-set admin | PUT /users/{tom}/roles {"roles": ["admin"]} | /console/moderation/users/{tom} step=make-admin&sure=on
+        user-second-factor-reset admin | DELETE /users/{tom}/second-factor \
+        | /console/moderation/users/{tom} step=remove-second-factor&sure=on
+        user-exported admin | GET /users/{tom}/export | /console/personal-data/{tom}/export.json
+        user-erased admin | DELETE /users/{tom} | /console/personal-data/{tom} confirm=on
+        recovery-codes-replaced owner | POST /users/me/second-factor/recovery-codes {"password": "password of olga"} \
+        | /me/second-factor do=codes&password=password of olga
+        second-factor-removed owner | POST /users/me/second-factor/remove {"password": "password of olga"} \
+        | /me/second-factor do=remove&password=password of olga
+        account-deleted admin | DELETE /users/me {"password": "password of ada"} | /me/data/delete password=password of ada
+        """
+
+    /// They complete an action that was checked. `StaffLoginTests` performs them.
+    private static let unchecked = ["invitation-accepted", "second-factor-added"]
+
+    @Test func everyActionHasAStep() {
+        let tried = Self.steps.split(separator: "\n").map { String($0.prefix { $0 != " " }) }
+        #expect(Set(tried + Self.unchecked) == Set(SensitiveAction.all.map(\.activity.name)))
+    }
+
+    @Test(arguments: [false, true])
+    func eachNeedsARecentLoginAndIsLogged(usesPages: Bool) async throws {
+        try await StaffScene.run { scene in
+            let (olga, ada) = (try await scene.client.user("olga"), try await scene.client.user("ada"))
+            let ids = try await Self.prepare(&scene, owner: olga, admin: ada)
+            scene.wait(minutes: 24 * 60)
+            let old = ["owner": try await scene.signIn(olga), "admin": try await scene.signIn(ada)]
+            scene.wait(minutes: 15)
+            let recent = ["owner": try await scene.signIn(olga), "admin": try await scene.signIn(ada)]
+
+            for line in Self.steps.replacing(#/\{([a-z-]+)\}/#, with: { ids[String($0.1)] ?? "" }).split(
+                separator: "\n"
+            ) {
+                let parts = line.split(separator: " | ").map(String.init)
+                let words = parts[0].split(separator: " ").map(String.init)
+                let (action, stale, fresh) = (words[0], try #require(old[words[1]]), try #require(recent[words[1]]))
+                let before = try await scene.log().count
+                if usesPages {
+                    let refused = try await Self.visit(parts[2], in: stale.browser)
+                    #expect(
+                        refused.status == 403 && refused.html.contains("/sign-in/confirm"),
+                        "\(action): \(refused.text)"
+                    )
+                    #expect(!refused.html.contains("password%20of") && !refused.html.contains("password of"))
+                } else {
+                    expect(try await scene.send(parts[1], as: stale.user).code == "recent-login-needed", "\(action)")
+                }
+                expect(try await scene.log().count == before, "\(action)")
+
+                let status =
+                    usesPages
+                    ? try await Self.visit(parts[2], in: fresh.browser).status
+                    : try await scene.send(parts[1], as: fresh.user).status
+                let log = try await scene.log()
+                #expect(status < 300 && log.count == before + 1, "\(action)")
+                #expect(log.first?["action"].string == action && log.first?["userId"].string == fresh.user.id)
+            }
+            // Two API keys, and the end of the requirement.
+            let mails = try await scene.site.mails(to: "olga@example.org", "organization-security-change")
+            #expect(mails.count == 3)
+        }
+    }
+
+    /// Returns the values of the steps' placeholders.
+    private static func prepare(
+        _ scene: inout StaffScene,
+        owner: TestUser,
+        admin: TestUser
+    ) async throws -> [String: String] {
+        var ids = try await RouteAccessTests.resources(of: owner, scene.client, isEventPersonal: false).ids
+        let (organization, event) = ("/organizations/\(ids["organizations"] ?? "")", ids["events"] ?? "")
+        let tom = try await scene.client.user("tom")
+        (ids["org"], ids["tom"]) = (organization, tom.id)
+        try await scene.must(#"PUT \#(organization)/members/\#(tom.id) {"role": "member"}"#, as: owner)
+        try await scene.fund(event, as: owner)
+        for name in ["first", "second", "third"] { ids[name] = try await scene.payout(from: event, as: owner) }
+        try await scene.must("POST /payouts/\(ids["third"] ?? "")/approve")
+        for user in [owner, admin, tom] { try await scene.enroll(user) }
+        try await scene.promote(admin)
+        return ids
+    }
+
+    private static func visit(_ step: String, in browser: Browser) async throws -> Browser.Window {
+        let parts = step.split(separator: " ", maxSplits: 1).map(String.init)
+        guard parts.count == 2 else { return try await browser.open(parts[0]) }
+        var form = Browser.WebForm(head: "", body: "", on: parts[0])
+        form.fields = try await browser.open("/me/password").form().fields.filter { !$0.value.isEmpty }
+        return try await browser.send(form, URLText.fields(parts[1]))
+    }
+}
