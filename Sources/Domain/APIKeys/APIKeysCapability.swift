@@ -21,7 +21,10 @@ extension APIKeysCapability: CarryOverProvider {
     package static var carriedTables: [CarriedTable] {
         [
             CarriedTable("api-keys") { row, live in
-                if try row.record(APIKey.self).organization == nil { try live.keep(row) }
+                guard try row.record(APIKey.self).organization == nil else {
+                    return live.leaveBehind("organizations' API keys")
+                }
+                try live.keep(row)
             }
         ]
     }

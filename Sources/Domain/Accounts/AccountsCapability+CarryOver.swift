@@ -17,4 +17,9 @@ extension AccountsCapability: CarryOverProvider {
             + CarriedTable.unchanged("organizations", "hidden-organizations", "site-owners")
             + CarriedTable.unchanged("address-backfill", "agent-backfill")
     }
+
+    package static let droppedTables = [
+        "sessions", "revocations", "address-listings", "former-addresses", "user-allowances", "password-resets",
+        "password-resets-of-users", "address-allowances", "storage-charges", "storage-usage",
+    ]
 }

@@ -8,4 +8,15 @@ extension CharitiesCapability: CarryOverProvider {
             + CarriedTable.unchanged("receipt-settings", "account-codes", "start-pages", "start-page-files")
             + CarriedTable.unchanged("receipt-signatures")
     }
+
+    package static let tablesToSetUpAgain = [
+        "team-invitations": "invitations to teams", "gift-aid-declarations": "Gift Aid declarations",
+    ]
+
+    package static let droppedTables = [
+        "activity", "organizer-digests", "statement-mailings", "statement-recipients", "year-end-donors", "year-ends",
+        "closed-months", "book-counters", "bookings", "deposits", "receipt-register", "receipt-series",
+        "private-receipts", "booking-sums", "ledger-checkpoints", "ledger-segments", "gift-aid-schedules",
+        "gift-aid-exclusions", "setup-link", "former-logos", "ticket-invoices",
+    ]
 }

@@ -10,4 +10,6 @@ extension EventsCapability: CarryOverProvider {
         return [events] + CarriedTable.unchanged("open-causes", "cause-homes", "event-pictures", "retired-slugs")
             + CarriedTable.unchanged("organizer-approvals", "event-index-state", "used-slices")
     }
+
+    package static let droppedTables = ["donation-counts", "offline-gift-totals"]
 }

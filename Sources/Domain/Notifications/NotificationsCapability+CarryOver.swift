@@ -13,4 +13,14 @@ extension NotificationsCapability: CarryOverProvider {
         return [phones, grants] + CarriedTable.ofUsers("notification-preferences")
             + CarriedTable.unchanged("mailbox-statuses")
     }
+
+    package static let tablesToSetUpAgain = [
+        "devices": "push notifications on phones", "webhooks": "webhooks",
+        "push-subscriptions": "push notifications on phones",
+    ]
+
+    package static let droppedTables = [
+        "notifications", "read-marks", "deliveries", "phone-codes", "waiting-mail", "vapid-key", "mail-statuses",
+        "delayed-mail",
+    ]
 }

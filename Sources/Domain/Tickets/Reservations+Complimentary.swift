@@ -85,6 +85,7 @@ extension Reservations {
             let blocked = min(type.details.blocked, item.quantity)
             if blocked > 0 {
                 type.details.blocked -= blocked
+                if txn.level >= .usedBlockedTickets { type.usedBlocked += blocked }
                 txn.put(type, at: key)
             }
             let others = (item.quantity - blocked) * type.details.admits
@@ -99,4 +100,9 @@ extension Reservations {
         if isChanged { txn.put(try await txn.ticketSales(of: draft.event), at: TicketKeys.sales(of: draft.event)) }
         return items
     }
+}
+
+extension FeatureLevel {
+    /// ``TicketType/usedBlocked``.
+    fileprivate static let usedBlockedTickets: FeatureLevel = 6
 }

@@ -13,6 +13,8 @@ public struct TicketType: Record, Hashable {
     public internal(set) var details: TicketTypeDetails
     /// The terms that earlier tickets keep, oldest first. See ``TicketTerms``.
     var earlierTerms: [TicketTerms] = []
+    /// The blocked tickets that staff have issued since organizers last set their number. Going live blocks them again.
+    var usedBlocked: Int64 = 0
     public var unknownFields = UnknownFields()
 
     /// The maximum number of ticket types per event.
@@ -37,6 +39,7 @@ public struct TicketType: Record, Hashable {
         made = try reader.instant(4)
         details = try reader.record(5)
         earlierTerms = try reader.records(6)
+        usedBlocked = try reader.signed(ifPresent: 7) ?? 0
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -46,6 +49,7 @@ public struct TicketType: Record, Hashable {
         writer.instant(4, made)
         writer.record(5, details)
         writer.records(6, earlierTerms)
+        writer.signed(7, usedBlocked == 0 ? nil : usedBlocked)
     }
 
     /// Returns whether `time` is within the type's sale period.

@@ -115,6 +115,7 @@ public struct TicketTypes: Sendable {
                 }
                 if services.database.level >= .realMoney { type.keepTerms(of: old) }
                 let blocked = type.details.blockedPlaces - old.blockedPlaces
+                if blocked != 0 { type.usedBlocked = 0 }
                 let size = type.details.sizeInPlaces - old.sizeInPlaces
                 let hasWaitlist = sales.record.hasWaitlist
                 if blocked != 0 { try txn.change(places: -blocked, of: event, hasWaitlist: hasWaitlist) }

@@ -17,7 +17,29 @@ extension TicketsCapability: CarryOverProvider {
             let (size, blocked) = (type.details.sizeInPlaces, type.details.blockedPlaces)
             live.add(size - blocked, to: TicketKeys.places(.free, of: type.event, type.id), from: row)
             live.add(-blocked, to: TicketKeys.places(.free, of: type.event), from: row)
+            if type.usedBlocked > 0 { live.afterAllRows { [type] in $0.blockUsedPlaces(of: type, from: row) } }
         }
         return [sales, types] + CarriedTable.unchanged("promo-codes", "seating-plans")
+    }
+
+    package static let tablesToSetUpAgain = ["paddles": "paddle numbers"]
+
+    package static let droppedTables = [
+        "ticket-places", "reservations", "places-of-users", "tickets", "ticket-scans", "promo-code-uses",
+        "waitlist-entries", "ticket-counts", "offline-sales", "ticket-listings", "pending-ticket-listings",
+        "pending-ticket-listing-counts", "unconfirmed-places", "promisers", "offline-sale-sums",
+    ]
+}
+
+extension CarriedRows {
+    /// Blocks as many as still fit, because the type or the event may have become smaller since.
+    fileprivate mutating func blockUsedPlaces(of rehearsed: TicketType, from row: ScannedEntry) {
+        var type = rehearsed
+        let (ofEvent, ofType) = (TicketKeys.places(.free, of: type.event), TicketKeys.places(.free, of: type.event, type.id))
+        let count = min(type.usedBlocked, min(sum(at: ofEvent), sum(at: ofType)) / type.details.admits)
+        type.details.blocked += count
+        type.usedBlocked = 0
+        put(type, from: row)
+        for counter in [ofEvent, ofType] { add(-count * type.details.admits, to: counter, from: row) }
     }
 }

@@ -7,6 +7,8 @@ import KVStore
 /// The part of a rehearsal's backup that a live cluster starts with. It is written and restored like any other backup.
 struct CarriedBackup: BackupSource {
     let entries: [EntryPage.Entry]
+    /// Names what people must enter again; nil if there is nothing.
+    let notice: String?
     private let manifest: BackupManifest
 
     init(of rehearsal: BackupChain, capabilities: [any Capability.Type] = Galactl.capabilities) throws {
@@ -28,6 +30,8 @@ struct CarriedBackup: BackupSource {
             let key = Curve25519.Signing.PrivateKey()
             return (Array(key.rawRepresentation), Array(key.publicKey.rawRepresentation))
         }
+        let lost = carryOver.toSetUpAgain.joined(separator: ", ")
+        notice = lost.isEmpty ? nil : "Not carried over, so set them up again if they were no tests: \(lost)."
     }
 
     @discardableResult

@@ -23,5 +23,6 @@ struct BackupCarryOver: AsyncParsableCommand {
         let carried = try CarriedBackup(of: backup.chain(at: backup.directory))
         let manifest = try await carried.write(to: BackupOptions.storage(destination), key: backup.key())
         try BackupSummary(manifest).write("Carried over", output)
+        if let notice = carried.notice { printError(notice) }
     }
 }

@@ -12,12 +12,15 @@ struct LiveMove: Codable, Equatable {
         Starting a new ledger takes the site offline for more than a minute.
           Carried over: accounts, profiles, teams, causes, events, ticket types, promo codes and settings.
           Set aside:    everything else, such as gifts, tickets, receipts, and donors, even imported ones.
+          Applications: their data and keys stay, but they get no lease or lock until their old ones have ended.
         """
 
     let rehearsalCluster: String
     let liveCluster: String
     let archive: String
     let stripe: StripeAccess
+    /// See ``CarriedBackup/notice``.
+    var notice: String?
 
     /// The live cluster begins with the nodes of `cluster.peers`, which does not follow later changes.
     static func checkMembers(_ installation: Installation) async throws {
@@ -41,10 +44,10 @@ struct LiveMove: Codable, Equatable {
             try await BackupWriter(source: BackupClient($0), storage: storage, base: nil, key: nil).run()
         }
         let live = "live-\(Int(now.timeIntervalSince1970))"
-        let move = Self(rehearsalCluster: manifest.cluster, liveCluster: live, archive: archive, stripe: stripe)
-        try await CarriedBackup(of: BackupChain(storage, key: nil) { FolderStorage($0) }).write(
-            to: move.carried(installation)
-        )
+        var move = Self(rehearsalCluster: manifest.cluster, liveCluster: live, archive: archive, stripe: stripe)
+        let backup = try CarriedBackup(of: BackupChain(storage, key: nil) { FolderStorage($0) })
+        try await backup.write(to: move.carried(installation))
+        move.notice = backup.notice
         try installation.changeState { $0.move = move }
         return move
     }
@@ -96,6 +99,21 @@ struct LiveMove: Codable, Equatable {
             )
         }
         try installation.changeState { $0.move = nil }
+    }
+
+    /// Names the namespaces that wait for the rehearsal's leases, and offers to end each wait.
+    static func offerResumption(_ dialogue: Dialogue, _ installation: Installation) async throws {
+        let namespaces: [NamespaceRow] = try await installation.withCluster { try await $0.list("/v1/namespaces") }
+        for namespace in namespaces {
+            guard let end = namespace.waitsUntil else { continue }
+            let name = namespace.name
+            dialogue.say("Namespace \(name) keeps its old locks, and grants no lease or lock until \(end).")
+            guard try dialogue.confirm("Have all their holders stopped, so that it can resume now?") else {
+                dialogue.say("Once they have stopped, run: sudo galactl namespace resume \(name)")
+                continue
+            }
+            _ = try await installation.withCluster { try await $0.request(.POST, "/v1/namespaces/\(name)/resumption") }
+        }
     }
 
     private func carried(_ installation: Installation) -> FolderStorage {

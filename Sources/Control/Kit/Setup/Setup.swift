@@ -168,6 +168,8 @@ struct Setup: AsyncParsableCommand {
         }
         try await move.finish(installation)
         dialogue.say("ok The ledger is new, and everybody must sign in again. The rehearsal is in \(move.archive).")
+        if let notice = move.notice { dialogue.say(notice) }
+        try await LiveMove.offerResumption(dialogue, installation)
     }
 
     /// Writes the file for the other nodes, and returns the instructions.

@@ -10,6 +10,8 @@ package struct CarriedRows {
     package let newSigningKey: () -> SigningKey
     let erasedUsers: Set<UserID>
     var entries: [[UInt8]: StoredEntry] = [:]
+    var leftBehind: Set<String> = []
+    var finalSteps: [(inout CarriedRows) -> Void] = []
 
     /// Guest users exist only for their gifts and tickets. An unfinished erasure would lose its job.
     package func keeps(_ user: UserID) -> Bool { !user.isGuest && !erasedUsers.contains(user) }
@@ -24,8 +26,17 @@ package struct CarriedRows {
     }
 
     package mutating func add(_ amount: Int64, to key: DomainKey, from row: ScannedEntry) {
-        var sum = amount
-        if case .counter(let earlier) = entries[key.bytes]?.content { sum += earlier }
-        entries[key.bytes] = StoredEntry(.counter(sum), version: row.version)
+        entries[key.bytes] = StoredEntry(.counter(sum(at: key) + amount), version: row.version)
     }
+
+    package func sum(at key: DomainKey) -> Int64 {
+        guard case .counter(let sum) = entries[key.bytes]?.content else { return 0 }
+        return sum
+    }
+
+    /// Tells the operator of a row that is not kept, like ``CarryOverProvider/tablesToSetUpAgain``.
+    package mutating func leaveBehind(_ description: String) { leftBehind.insert(description) }
+
+    /// Runs a step once all rows have been carried.
+    package mutating func afterAllRows(_ step: @escaping (inout CarriedRows) -> Void) { finalSteps.append(step) }
 }

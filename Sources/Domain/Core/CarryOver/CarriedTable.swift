@@ -1,6 +1,16 @@
-/// A capability with tables that are carried from a rehearsal into the live cluster.
+/// Declares, for each table that is not an index, whether it is carried from a rehearsal into the live cluster.
 package protocol CarryOverProvider: Capability {
     static var carriedTables: [CarriedTable] { get }
+    /// Tables with people's work that cannot be carried, each with a description. The operator is told of their rows.
+    static var tablesToSetUpAgain: [String: String] { get }
+    /// Tables with test money, activity or derived data.
+    static var droppedTables: [String] { get }
+}
+
+extension CarryOverProvider {
+    package static var carriedTables: [CarriedTable] { [] }
+    package static var tablesToSetUpAgain: [String: String] { [:] }
+    package static var droppedTables: [String] { [] }
 }
 
 /// What ``CarryOver`` keeps of one table. Index entries follow their records, so a rule must not change indexed fields.

@@ -2,11 +2,20 @@ package import KVStore
 
 /// Reduces the rows of a rehearsal to what its organizers have set up, as the first data of a live cluster.
 ///
-/// A table is dropped unless a ``CarryOverProvider`` lists it, so a new table cannot bring test money along.
+/// A ``CarryOverProvider`` must list every table, so a new one neither brings test money along nor vanishes unnoticed.
 package struct CarryOver {
     /// Marks the rows as a new beginning, so that their restore records no ``DataGap``. The restore deletes it.
     package static let marker = DomainKey(.settings, in: Bucket(0)).appending("carried-over")
 
+    private static let droppedCoreTables = [
+        "worker-leases", "maintenance-lease", "jobs", "dead-jobs", "job-queues", "queued-jobs", "erasures", "requests",
+        "outbox", "backfill-progress", "incidents",
+    ]
+
+    /// The tables that no capability lists. A row of one fails the carry-over.
+    package let unlistedTables: Set<String>
+    private let descriptions: [String: String]
+    private var leftBehind: Set<String> = []
     private let catalog: TableCatalog
     private let rules: [String: CarriedTable]
     private let indexes: Set<String>
@@ -16,14 +25,21 @@ package struct CarryOver {
     private var namespaceRows: [EntryPage.Entry] = []
     private var erasedUsers: Set<UserID> = []
 
-    /// - Precondition: Every listed table is declared, and has no timers: jobs are not carried.
+    /// - Precondition: Every listed table is declared and listed once. A carried one has no timers: jobs are not carried.
     package init(_ capabilities: [any Capability.Type]) {
-        let listed = capabilities.flatMap { ($0 as? any CarryOverProvider.Type)?.carriedTables ?? [] }
-        let all = CarriedTable.unchanged("backfill-states") + listed
+        let providers = capabilities.compactMap { $0 as? any CarryOverProvider.Type }
+        let all = CarriedTable.unchanged("backfill-states") + providers.flatMap { $0.carriedTables }
+        let described = providers.flatMap { $0.tablesToSetUpAgain }
+        let dropped = Self.droppedCoreTables + providers.flatMap { $0.droppedTables }
         let rules = Dictionary(uniqueKeysWithValues: all.map { ($0.name, $0) })
         catalog = TableCatalog(capabilities)
         let tables = catalog.declarations.filter { rules[$0.name] != nil }
-        precondition(tables.count == rules.count, "a carried table is not declared")
+        var unlisted = Set(catalog.declarations.filter { $0.index == nil }.map(\.name))
+        for name in all.map(\.name) + described.map(\.key) + dropped {
+            guard unlisted.remove(name) != nil else { preconditionFailure("\(name) is undeclared or listed twice") }
+        }
+        unlistedTables = unlisted
+        descriptions = Dictionary(uniqueKeysWithValues: described.map { ($0.key, $0.value) })
         precondition(tables.allSatisfy { $0.records?.timerKinds.isEmpty ?? true }, "a carried table has timers")
         indexes = Set(tables.flatMap { $0.records?.indexes ?? [] }.map(\.name))
         self.rules = rules
@@ -33,6 +49,7 @@ package struct CarryOver {
     package mutating func read(_ entry: EntryPage.Entry) throws {
         let space = entry.key.first
         if space == KeySpace.namespaceCatalog || space == KeySpace.namespaces { return namespaceRows.append(entry) }
+        if space == KeySpace.operators { leftBehind.insert("the keys under /v1/kv") }
         guard space == DomainKey.space else { return }
         let row = try ScannedEntry(entry)
         guard let position = catalog.position(of: row.key) else { return }
@@ -43,13 +60,22 @@ package struct CarryOver {
             indexEntries.append((row, try index.recordKey(row)))
         } else if row.table == .erasures {
             erasedUsers.insert(try row.record(Erasure.self).user)
+        } else if let description = descriptions[table.name] {
+            leftBehind.insert(description)
+        } else if unlistedTables.contains(table.name) {
+            throw RecordError("the table \(table.name) does not declare whether it is carried over")
         }
     }
 
+    /// Describes what people have entered in the rehearsal, and must enter again. Complete after `finish`.
+    package var toSetUpAgain: [String] { leftBehind.sorted() }
+
     /// Returns the live cluster's rows, in key order.
-    package func finish(newSigningKey: @escaping () -> CarriedRows.SigningKey) throws -> [EntryPage.Entry] {
+    package mutating func finish(newSigningKey: @escaping () -> CarriedRows.SigningKey) throws -> [EntryPage.Entry] {
         var live = CarriedRows(newSigningKey: newSigningKey, erasedUsers: erasedUsers)
         for (row, rule) in records { try rule.carry(row, &live) }
+        for step in live.finalSteps { step(&live) }
+        leftBehind.formUnion(live.leftBehind)
         for (row, record) in indexEntries where live.entries[record.bytes] != nil { try live.keep(row) }
         for row in namespaceRows { live.entries[row.key] = row.entry }
         if let version = records.first?.row.version {

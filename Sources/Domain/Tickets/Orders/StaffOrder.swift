@@ -125,6 +125,7 @@ extension Transaction {
             let refilled = Int64(ended.refunds.flatMap(\.tickets).count) / item.admits
             let count = min(max(0, order.blocked - refilled), (places[item.type] ?? 0) / item.admits)
             type.details.blocked += count
+            type.usedBlocked = max(0, type.usedBlocked - count)
             places[item.type]? -= count * item.admits
             put(type, at: TicketKeys.type(item.type, of: ended.event))
             // Invalidates cached offers.

@@ -1,0 +1,5 @@
+package import DomainCore
+
+extension AttachmentsCapability: CarryOverProvider {
+    package static let droppedTables = ["attachments", "attachment-parts", "unbound-attachments"]
+}

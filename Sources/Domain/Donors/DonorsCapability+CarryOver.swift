@@ -1,0 +1,24 @@
+package import DomainCore
+
+extension DonorsCapability: CarryOverProvider {
+    package static var carriedTables: [CarriedTable] {
+        let books = CarriedTable("contact-books") { row, live in
+            var book = ContactBook()
+            book.firstDay = try row.record(ContactBook.self).firstDay
+            if book.firstDay != nil { live.put(book, from: row) }
+        }
+        return [books]
+    }
+
+    package static let tablesToSetUpAgain = [
+        "offline-gifts": "offline and imported gifts", "donor-contacts": "donor records",
+        "donor-records": "donor records",
+    ]
+
+    package static let droppedTables = [
+        "contact-identities", "gift-imports", "import-files", "import-changes", "imported-files", "imported-rows",
+        "organizer-message-recipients", "organizer-messages", "import-upload-usage", "organizer-mail-usage",
+        "organizer-message-usage", "indexed-donations", "offline-revisions", "offline-gift-sums", "moved-gifts",
+        "import-links",
+    ]
+}

@@ -1,0 +1,11 @@
+package import DomainCore
+
+extension MeetingsCapability: CarryOverProvider {
+    package static let tablesToSetUpAgain = ["calendar-feeds": "calendar subscriptions", "meetings": "meetings"]
+
+    package static let droppedTables = [
+        "calendar-replies", "meeting-timers", "occurrence-notes", "meeting-attendees", "meeting-guests",
+        "meeting-answer-counts", "meetings-of-users", "meeting-feedback", "meeting-feedback-links",
+        "meeting-feedback-totals", "meeting-guest-allowances", "attendee-messages",
+    ]
+}

@@ -1,0 +1,7 @@
+package import DomainCore
+
+extension RecurringGiftsCapability: CarryOverProvider {
+    package static let tablesToSetUpAgain = ["recurring-gifts": "recurring gifts"]
+
+    package static let droppedTables = ["card-changes"]
+}

@@ -1,0 +1,11 @@
+package import DomainCore
+
+extension SupportCapability: CarryOverProvider {
+    package static let tablesToSetUpAgain = ["support-teams": "support teams"]
+
+    package static let droppedTables = [
+        "support-cases", "support-threads", "support-history", "support-messages", "support-notes",
+        "support-messages-of-users", "support-case-count", "support-file-owners", "support-ratings-of-users",
+        "inbound-receipts", "support-search-texts", "support-number-counter", "support-held-mails",
+    ]
+}
