@@ -73,10 +73,11 @@ extension Server {
         let siteGuard = configuration.hasSite ? nil : SiteGuard(money)
         let siteServices: [any Service] =
             siteGuard.map { [$0] } ?? [LedgerMonitor(money, logger: Logger(label: "gala")), MailSetupMonitor(money)]
+        let jobs = DiskImageGuard(money, startedAt: Instant(milliseconds: UInt64(clamping: WallClock.now())))
         let background: [any Service] = [
             LeaseKeeper(source: ids), users.revocations, users.securityLog,
             ConfigurationService(follower: money.configurationFollower, node: configuration.nodeID),
-            money.maintenance, AfterConfiguration(follower: money.configurationFollower, service: money.work),
+            money.maintenance, AfterConfiguration(follower: money.configurationFollower, service: jobs),
             money.backupMonitor, NamespaceRunner(service: money.namespaces),
         ]
         return PlatformParts(

@@ -87,7 +87,8 @@ package struct BackupChain {
                 if keys.isMultiple(of: 4_096) { progress(keys) }
             }
         } catch {
-            let damage = folders.flatMap { $0.damage() }
+            var damage: [String] = []
+            for folder in folders { damage += try folder.damage() }
             throw damage.isEmpty ? error : .failed(damage.joined(separator: "\n"))
         }
         guard keys == manifest.keys || !isCounted else {

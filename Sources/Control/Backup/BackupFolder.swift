@@ -95,13 +95,14 @@ struct BackupFolder {
     func file(containing key: [UInt8]) -> Int { (bounds.lastIndex { !key.lexicographicallyPrecedes($0) }) ?? 0 }
 
     /// Reads all files, and describes each bad one.
-    func damage() -> [String] {
-        Array(manifest.files.indices).batches(of: BackupWriter.defaultConcurrency).flatMap { batch in
-            batch.mapOnThreads { index -> [String] in
-                do throws(Failure) { _ = try rows(ofFile: index) } catch { return [error.description] }
-                return []
-            }.joined()
+    func damage() throws(Failure) -> [String] {
+        var damage: [String] = []
+        for batch in Array(manifest.files.indices).batches(of: BackupWriter.defaultConcurrency) {
+            for read in batch.mapOnThreads({ index in Result { _ = try rows(ofFile: index) } }) {
+                if case .failure(let problem) = try Failure.verdict(of: read.get) { damage.append(problem.description) }
+            }
         }
+        return damage
     }
 
     // MARK: Writing

@@ -61,7 +61,7 @@ package struct BackupStatus: Decodable {
     /// From this feature level on, all nodes have the routes for ranges and for followers.
     package static let continuousLevel = 4
 
-    let cluster: String
+    package let cluster: String
     package let level: Int
     /// A new timestamp.
     let timestamp: String

@@ -114,14 +114,14 @@ package struct FolderStorage: BackupStorage {
             try checkRequired()
             return nil
         }
-        guard descriptor >= 0 else { throw Self.failure("read", path(of: name)) }
+        guard descriptor >= 0 else { throw readFailure(name) }
         defer { close(descriptor) }
         var bytes: [UInt8] = []
         var chunk = [UInt8](repeating: 0, count: 256 << 10)
         while bytes.count <= limit {
             let count = chunk.withUnsafeMutableBytes { Glibc.read(descriptor, $0.baseAddress, $0.count) }
             if count < 0, errno == EINTR { continue }
-            guard count >= 0 else { throw Self.failure("read", path(of: name)) }
+            guard count >= 0 else { throw readFailure(name) }
             if count == 0 { break }
             bytes += chunk[..<count]
         }
@@ -171,6 +171,13 @@ package struct FolderStorage: BackupStorage {
         defer { close(descriptor) }
         // Some network file systems cannot sync a folder.
         guard fsync(descriptor) == 0 || errno == EINVAL else { throw failure("synced", folder) }
+    }
+
+    /// Other errors, such as a missing permission or a file server's timeout, say nothing about the file.
+    private func readFailure(_ name: String) -> Failure {
+        let isDamage = [EIO, EISDIR, EBADMSG, EUCLEAN].contains(errno)
+        let failure = Self.failure("read", path(of: name))
+        return isDamage ? failure : .unreadable(failure.description)
     }
 
     private static func failure(_ action: String, _ path: String) -> Failure {

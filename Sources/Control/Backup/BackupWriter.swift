@@ -95,7 +95,7 @@ package struct BackupWriter {
     private func resume(_ folder: BackupFolder, _ status: BackupStatus) async throws -> BackupManifest? {
         guard timestamp == nil || timestamp == UInt64(folder.manifest.timestamp) else { return nil }
         do {
-            guard try await blocking({ folder.damage() }).isEmpty, try await hasKeys(at: folder.manifest.timestamp)
+            guard try await blocking({ try folder.damage() }).isEmpty, try await hasKeys(at: folder.manifest.timestamp)
             else { return nil }
             notice("Continuing the backup from \(folder.manifest.time).")
             return try await write(folder, status)
@@ -123,7 +123,7 @@ package struct BackupWriter {
             folder = try await copy(status.ranges(from: begun.end), into: begun, after: cursor(begun, status))
         }
         // Otherwise a storage that loses data would keep the age of the latest backup low.
-        let damage = try await blocking { [folder] in folder.damage() }
+        let damage = try await blocking { [folder] in try folder.damage() }
         guard damage.isEmpty else { throw Failure.failed(damage.joined(separator: "\n")) }
         // The level may have risen just before the timestamp, without this node knowing yet.
         try folder.writeManifest(level: await source.status().level)

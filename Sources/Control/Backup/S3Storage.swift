@@ -75,10 +75,14 @@ package struct S3Storage: BackupStorage {
     }
 
     package func read(_ name: String, limit: Int) throws(Failure) -> [UInt8]? {
-        let response = try request("GET", "/" + prefix + name, limit: limit)
-        if response.status == 404, response.errorCode != "NoSuchBucket" { return nil }
-        guard response.status == 200 else { throw failure("read", name, response) }
-        return response.body
+        do throws(Failure) {
+            let response = try request("GET", "/" + prefix + name, limit: limit)
+            if response.status == 404, response.errorCode != "NoSuchBucket" { return nil }
+            guard response.status == 200 else { throw failure("read", name, response) }
+            return response.body
+        } catch {
+            throw .unreadable(error.description)
+        }
     }
 
     package func write(_ bytes: [UInt8], to name: String) throws(Failure) {

@@ -15,7 +15,7 @@ package struct SettingsArchive: Codable, Equatable {
         }
     }
 
-    static let name = "settings.enc"
+    package static let name = "settings.enc"
     package static let nodeFile = "node.json"
     /// It makes a node begin anew.
     package static let firstStart = "first-start"
@@ -36,10 +36,11 @@ package struct SettingsArchive: Codable, Equatable {
                 pending += try root.folder(path).names().map { "\(path)/\($0)" }
             } else if status.st_mode & S_IFMT == S_IFREG, let content = try root.read(path, limit: Self.bytesLimit) {
                 bytes += content.count
-                guard bytes <= Self.bytesLimit else {
-                    throw .usage("--settings \(folder) must hold at most \(Self.bytesLimit >> 20) MiB")
-                }
                 files.append(File(path: path, isPrivate: status.st_mode & S_IROTH == 0, content: Data(content)))
+                if bytes > Self.bytesLimit, let largest = files.max(by: { $0.content.count < $1.content.count }) {
+                    let rule = "--settings \(folder) must hold at most \(Self.bytesLimit >> 20) MiB"
+                    throw .usage("\(rule): move \(largest.path) elsewhere")
+                }
             }
         }
         guard files.contains(where: { $0.path == Self.nodeFile }) else {

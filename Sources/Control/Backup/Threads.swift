@@ -35,17 +35,21 @@ private final class Results<Value: Sendable>: Sendable {
     init(_ count: Int) { values = Mutex([Value?](repeating: nil, count: count)) }
 }
 
-/// Runs work that SIGINT and SIGTERM cancel, so that it can clean up. A second signal ends the process.
+/// Runs work that SIGINT, SIGTERM and SIGHUP cancel, so that it can clean up. A second signal ends the process.
 package func cancellingOnSignals<Value: Sendable>(
     _ work: @escaping @Sendable () async throws -> Value
 ) async throws -> Value {
     let task = Task { try await work() }
     var sources: [any DispatchSourceSignal] = []
-    for number in [SIGINT, SIGTERM] {
+    // A closed terminal also breaks pipes. Under `nohup`, the work is meant to outlive it.
+    signal(SIGPIPE, SIG_IGN)
+    let ignoresHangUp = unsafeBitCast(signal(SIGHUP, SIG_IGN), to: Int.self) == unsafeBitCast(SIG_IGN, to: Int.self)
+    for number in [SIGINT, SIGTERM] + (ignoresHangUp ? [] : [SIGHUP]) {
         signal(number, SIG_IGN)
         let source = DispatchSource.makeSignalSource(signal: number, queue: .global())
         source.setEventHandler { @Sendable in
-            if task.isCancelled { _exit(128 + number) }
+            // Both the shell and the kernel may report one hang-up.
+            if task.isCancelled, number != SIGHUP { _exit(128 + number) }
             task.cancel()
         }
         source.resume()

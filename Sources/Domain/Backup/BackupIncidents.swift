@@ -17,6 +17,19 @@ extension Incident.Kind {
         remedy: "Ask the operator to find out what has changed or removed files in the destination, and to check with "
             + "galactl backup status that a new full backup is verified."
     )
+    fileprivate static let backupUnverified = Self(
+        "continuous-backup",
+        .warning,
+        title: "The continuous backup may not be restorable",
+        remedy: "Ask the operator to remove the cause, and to check with galactl backup status that it is verified."
+    )
+    fileprivate static let settingsMissing = Self(
+        "backup-settings",
+        .warning,
+        title: "The latest backup lacks the settings",
+        remedy: "Ask the operator to remove the cause, and to make another backup.",
+        lifetime: BackupIncidents.maxBackupAge
+    )
     fileprivate static let backupOld = Self(
         "backup",
         .warning,
@@ -50,11 +63,12 @@ package actor BackupIncidents {
         let subject: String
         /// Nil if all is well.
         let detail: String?
+        var gracePeriod = BackupIncidents.gracePeriod
     }
 
     private let followers: BackupFollowers
-    /// Since when this node has seen each problem, by subject.
-    private var seen: [String: Instant] = [:]
+    /// When each problem that this node sees becomes an incident, by subject.
+    private var deadlines: [String: Instant] = [:]
 
     package init(_ followers: BackupFollowers) { self.followers = followers }
 
@@ -64,8 +78,9 @@ package actor BackupIncidents {
         let snapshot = try await followers.database.snapshot()
         let now = snapshot.timestamp
         let problems = try await Self.findings(followers, in: snapshot, at: now).filter { $0.detail != nil }
-        seen = Dictionary(problems.map { ($0.subject, seen[$0.subject] ?? now.instant) }) { first, _ in first }
-        let due = Set(seen.filter { !holdsEffects && now.instant >= $0.value.advanced(by: Self.gracePeriod) }.keys)
+        let pairs = problems.map { ($0.subject, deadlines[$0.subject] ?? now.instant.advanced(by: $0.gracePeriod)) }
+        deadlines = Dictionary(pairs) { first, _ in first }
+        let due = Set(deadlines.filter { !holdsEffects && now.instant >= $0.value }.keys)
         try await Self.apply(followers, raising: due)
     }
 
@@ -100,7 +115,15 @@ package actor BackupIncidents {
                 record.damage = nil
                 let health = record.health(at: now, continues: destination.continues)
                 let isLate = health.state == .late && record.lag(at: now) > FollowerRecord.maxLag
+                let isFailing = health.state == .unverified && record.error != nil
                 return [
+                    Finding(
+                        kind: .backupUnverified,
+                        subject: record.unverifiedSubject,
+                        detail: isFailing ? health.sentence : nil,
+                        // A destination that takes no checkpoints either is late before this time is over.
+                        gracePeriod: FollowerRecord.maxLag + gracePeriod
+                    ),
                     Finding(kind: .backupLate, subject: record.lateSubject, detail: isLate ? health.sentence : nil),
                     Finding(kind: .backupDamaged, subject: record.damageSubject, detail: destination.record.damageText),
                 ]
@@ -124,11 +147,20 @@ package actor BackupIncidents {
     ///
     /// - Parameter error: Nil if it has passed.
     package func recordDrill(of destination: String, error: String?) async throws {
+        let detail = error.map { "The backup in \(destination) did not pass its drill: \($0)" }
+        try await record(.drillFailed, subject: destination, detail)
+    }
+
+    /// Records whether a single backup has stored the settings of a folder.
+    package func recordSettings(in folder: String, error: String?) async throws {
+        try await record(.settingsMissing, subject: folder, error.map { "\(folder) was not backed up: \($0)" })
+    }
+
+    private func record(_ kind: Incident.Kind, subject: String, _ detail: String?) async throws {
         guard followers.hasDestinations else { throw DomainError.upgradeNotFinished }
         _ = try await followers.database.transact { txn in
-            guard let error else { return try await txn.resolve(.drillFailed, subject: destination) }
-            let detail = "The backup in \(destination) did not pass its drill: \(error)"
-            try await txn.raise(Incident(.drillFailed, subject: destination, detail, at: txn.now()))
+            guard let detail else { return try await txn.resolve(kind, subject: subject) }
+            try await txn.raise(Incident(kind, subject: subject, detail, at: txn.now()))
         }
     }
 }
@@ -139,6 +171,7 @@ extension BackupHealth {
 
 extension FollowerRecord {
     fileprivate var lateSubject: String { "late \(id)" }
+    fileprivate var unverifiedSubject: String { "unverified \(id)" }
     fileprivate var damageSubject: String { "damaged \(id)" }
     fileprivate var damageText: String? { damage.map { "The follower of \(name) has found damage: \($0)" } }
 }
@@ -154,6 +187,7 @@ extension Transaction {
 
     func resolveIncidents(of record: FollowerRecord) async throws(TransactionError) {
         try await resolve(.backupLate, subject: record.lateSubject)
+        try await resolve(.backupUnverified, subject: record.unverifiedSubject)
         try await resolve(.backupDamaged, subject: record.damageSubject)
         if let destination = record.destination { try await resolve(.drillFailed, subject: destination) }
     }

@@ -60,7 +60,7 @@ package struct BackupRoutes: CoreRouteGroup {
     /// Backups are recorded only from feature level 3 on.
     func setupChecks() async -> [SetupCheck] {
         guard database.level >= .realMoney else { return [] }
-        let drills = await incidents.open().filter { $0.name == "backup-drill" }
+        let drills = await incidents.open().filter { ["backup-drill", "backup-settings"].contains($0.name) }
         return await monitor.checks() + drills.map { SetupCheck($0.name, .warning, $0.text) }
     }
 

@@ -101,7 +101,9 @@ struct FollowerRoutes: Sendable {
                 problems: [.upgradeNotFinished]
             ) { call in
                 try BackupRoutes.requireOperator(call.context)
-                try await monitor.incidents.recordDrill(of: call.body.destination, error: call.body.error)
+                let (subject, error, isSettings) = call.body
+                if isSettings { return try await monitor.incidents.recordSettings(in: subject, error: error) }
+                try await monitor.incidents.recordDrill(of: subject, error: error)
             },
         ]
     }
@@ -157,10 +159,11 @@ struct FollowerRoutes: Sendable {
         [.member("timestamp", .timestamp, "The full backup will be later than this.") { $0 }]
     )
 
-    @Sendable private static func drill(_ body: inout Body) -> (destination: String, error: String?) {
+    @Sendable private static func drill(_ body: inout Body) -> (destination: String, error: String?, isSettings: Bool) {
         (
             body.required("destination", .bytes(1...500, example: "s3://backups/gala")),
-            body.optional("error", .bytes(1...1_000), "Why the drill has failed. Absent if it has passed.")
+            body.optional("error", .bytes(1...1_000), "Why the drill has failed. Absent if it has passed."),
+            body.optional("settings", .flag, "The result is that of backing up the settings in this folder.") ?? false
         )
     }
 

@@ -84,6 +84,7 @@ extension BackupFollower {
 
     private func isReadBackDue(_ reading: Reading) -> Bool {
         guard let known = session, known.isCovered else { return false }
+        if obstacles[.readBack] != nil { return reading.hasPassed(options.listInterval, since: known.readBackRefused) }
         return known.verified.map { reading.hasPassed(options.verifyInterval, since: $0.began) } ?? true
     }
 
@@ -114,10 +115,14 @@ extension BackupFollower {
                 if let problem = try await blocking({ try planner.problem(check) }) { return noteDamage(problem) }
                 try await Task.sleep(for: .now - start)
             }
+        } catch Failure.unreadable(let reason) {
+            session?.readBackRefused = began
+            return note(.readBack, reason)
         } catch {
             if !Task.isCancelled { notice("The backup was not read back: \(error)") }
             return
         }
+        note(.readBack, nil)
         guard session?.noteReadBack(of: full, began: began) == true else { return }
         if known.verified == nil { notice("History \(history.id) was read back, and can be restored.") }
         // Otherwise repeated damage would replace all older backups before an operator can inspect them.

@@ -1,6 +1,5 @@
 /// The observations between two checkpoints. They list the destination, and read little.
 extension BackupFollower {
-    private static let settingsInterval = Duration.seconds(60)
     /// A history may come back with its disk.
     private static let disappearanceTime = Duration.seconds(60)
     /// A folder can only be listed whole, so a longer log is listed after a pause, and otherwise once a minute.
@@ -59,8 +58,21 @@ extension BackupFollower {
         await endSession()
     }
 
-    /// Requires every file from the newest full backup to the cursor.
+    /// Looks for missing files. A destination that refuses reads still gets its checkpoints.
     func list(_ reading: Reading) async throws {
+        do {
+            try await requireFiles(reading)
+            note(.listing, nil)
+        } catch Failure.unreadable(let reason) where session?.listedLevel == reading.status.level {
+            // At a new level, the header must be updated first.
+            note(.listing, reason)
+        }
+        session?.listed = reading.now
+        session?.listedLevel = reading.status.level
+    }
+
+    /// Requires every file from the newest full backup to the cursor.
+    private func requireFiles(_ reading: Reading) async throws {
         guard let known = session else { return }
         let (history, level) = (known.history, reading.status.level)
         if try await blocking({ [key] in try history.repairHeader(level: level, key: key) }) {
@@ -74,36 +86,5 @@ extension BackupFollower {
                 noteDamage(problem.description)
             }
         }
-        session?.listed = reading.now
-        session?.listedLevel = level
-    }
-
-    // MARK: Settings
-
-    /// Returns the settings if they differ from the newest stored version, which is read again with each listing.
-    func changedSettings(_ reading: Reading, readsStored: Bool) async throws -> SettingsArchive? {
-        guard let folder = options.settingsFolder, let key, let known = session,
-            readsStored || reading.hasPassed(Self.settingsInterval, since: known.settingsRead)
-        else { return nil }
-        session?.settingsRead = reading.now
-        guard let settings = try? await blocking({ try SettingsArchive(folder: folder) }) else {
-            notice("The settings in \(folder) cannot be read, so the backup keeps the earlier ones.")
-            return nil
-        }
-        if readsStored {
-            let stored = try await blocking { [history = known.history] in
-                try history.settingsVersions().last.flatMap { try? history.settings(version: $0, key: key) }
-            }
-            session?.settings = stored
-        }
-        return settings == session?.settings ? nil : settings
-    }
-
-    func store(_ settings: SettingsArchive, _ reading: Reading) async throws {
-        guard let history = session?.history, let key else { return }
-        try await blocking { [now = reading.now, level = reading.status.level] in
-            try history.write(settings, version: now, level: level, key: key)
-        }
-        session?.settings = settings
     }
 }

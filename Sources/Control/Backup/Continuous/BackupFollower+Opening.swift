@@ -30,9 +30,11 @@ extension BackupFollower {
         }
         if let (recordID, since, endsWithUpgrade) = standby, let other = reading.record(recordID),
             isRunning(other, reading), !endsWithUpgrade || reading.status.level < BackupStatus.destinationsLevel,
-            other.error == nil || !reading.hasPassed(Self.standbyTime, since: since)
+            !couldDoBetter(than: other, reading) || !reading.hasPassed(Self.standbyTime, since: since)
         {
-            return nil
+            guard !endsWithUpgrade, reading.hasPassed(Self.standbyTime, since: standbyListed) else { return nil }
+            standbyListed = reading.now
+            guard try await isExtendedElsewhere(other, reading) else { return nil }
         }
         standby = nil
         return try await open(reading) ? try await read() : nil
@@ -56,10 +58,30 @@ extension BackupFollower {
             && !reading.hasPassed(Self.standbyTime + options.interval, since: UInt64(record.checkpoint) ?? 0)
     }
 
+    /// Two followers with the same obstacle would otherwise take turns, and read the backup back each time.
+    private func couldDoBetter(than other: BackupStatus.Destination, _ reading: Reading) -> Bool {
+        guard other.error != nil else { return false }
+        let stored = other.restorable.flatMap { UInt64($0) } ?? 0
+        return obstacles.isEmpty || reading.hasPassed(Self.idleInterval + Self.standbyTime, since: stored)
+    }
+
+    /// Whether another follower's checkpoints fail to arrive here. Equal paths on two machines may be one shared
+    /// folder, or an original and its copy.
+    private func isExtendedElsewhere(_ record: BackupStatus.Destination, _ reading: Reading) async throws -> Bool {
+        guard let other = record.name, other != name, isRunning(record, reading),
+            let stored = record.restorable.flatMap({ UInt64($0) })
+        else { return false }
+        let history = BackupHistory(record.history, in: destination, cluster: reading.status.cluster)
+        return try await blocking { try history.logNames(from: stored).isEmpty }
+    }
+
     /// Returns the record whose history is in the destination, or else the one with its name.
-    private func ownRecord(_ reading: Reading, folders: [String]) -> BackupStatus.Destination? {
+    private func ownRecord(_ reading: Reading, folders: [String]) async throws -> BackupStatus.Destination? {
         let records = reading.status.expected
-        let present = records.filter { folders.contains(BackupHistory.folderName($0.history)) }
+        var present: [BackupStatus.Destination] = []
+        for record in records where folders.contains(BackupHistory.folderName(record.history)) {
+            if try await !isExtendedElsewhere(record, reading) { present.append(record) }
+        }
         // A history that is being extended in another location was only copied to this one.
         return present.first { $0.destination == name }
             ?? present.first { !$0.isVerified || $0.location ?? destination.location == destination.location }
@@ -68,7 +90,7 @@ extension BackupFollower {
 
     /// Continues the history that the cluster names, if that is safe, and otherwise begins one. Returns false on standby.
     private func open(_ earlier: Reading) async throws -> Bool {
-        let own = ownRecord(earlier, folders: try await blocking { [destination] in try destination.names() })
+        let own = try await ownRecord(earlier, folders: blocking { [destination] in try destination.names() })
         let hasOneRecord = earlier.status.level < BackupStatus.destinationsLevel
         if own == nil, hasOneRecord, let other = earlier.record(""), isRunning(other, earlier) {
             notice(

@@ -23,6 +23,8 @@ package actor BackupFollower {
         package var concurrency = BackupWriter.defaultConcurrency
         var fileBytes = BackupFolder.fileBytes
         package var settingsFolder: String?
+        /// The file that must keep holding the key, because a restore reads it.
+        package var keyFile: String?
         var clockMilliseconds: @Sendable () -> UInt64 = { BackupTime.clockMilliseconds }
 
         package init() {}
@@ -58,12 +60,15 @@ package actor BackupFollower {
     var session: FollowerSession?
     /// The record that another follower is advancing.
     var standby: (recordID: String, since: UInt64, endsWithUpgrade: Bool)?
+    /// When this follower last looked for that one's checkpoints.
+    var standbyListed: UInt64 = 0
     /// Why the next session cannot continue a history.
     var abandoned: (history: String, reason: Abandonment)?
     /// A full backup or a read-back.
     var background: (task: Task<Void, Never>, isCopying: Bool)?
     /// Why the last checkpoint was not stored.
     private var failure: String?
+    var obstacles: [Obstacle: String] = [:]
 
     var name: String { options.name ?? destination.location }
 
@@ -120,7 +125,7 @@ package actor BackupFollower {
         var changes = try await readChanges(reading, of: known)
         let isListingDue =
             reading.hasPassed(options.listInterval, since: known.listed) || reading.status.level != known.listedLevel
-        let settings = try await changedSettings(reading, readsStored: isListingDue)
+        let settings = await checkKeyAndSettings(reading, readsStored: isListingDue)
         let isIdle =
             changes?.isIdle == true && !reading.hasPassed(Self.idleInterval, since: known.cursor ?? 0)
             && !isLast && !isListingDue && settings == nil && !isFullDue(reading)
@@ -130,7 +135,7 @@ package actor BackupFollower {
         if !isIdle || hasPaused, try await !checkLogEnd(reading, hasPaused: hasPaused) { return false }
         if !isIdle {
             if isListingDue { try await list(reading) }
-            if let settings { try await store(settings, reading) }
+            if let settings { await store(settings, reading) }
         }
         let reportedDamage = session?.damage
         try await record(reading, isLast: isLast)
@@ -169,11 +174,12 @@ package actor BackupFollower {
             let shortened = { (text: String) in String(text.unicodeScalars.prefix(Self.maxTextScalars)) }
             (progress.id, progress.destination) = (known.recordID, name)
             progress.intervalSeconds = max(1, Int(options.interval.components.seconds))
-            progress.verified = isLast || failure != nil ? nil : known.verified.map { String($0.began) }
+            let problem = failure ?? Obstacle.allCases.compactMap { obstacles[$0] }.first
+            progress.verified = isLast || problem != nil ? nil : known.verified.map { String($0.began) }
             progress.full = known.verified.map { String($0.full) }
             progress.copying = !isLast && background?.isCopying == true
             progress.damage = known.damage.map(shortened)
-            progress.error = (failure ?? known.fullFailure?.text).map(shortened)
+            progress.error = (problem ?? known.fullFailure?.text).map(shortened)
         }
         try await source.record(progress)
         session?.record = record

@@ -39,9 +39,8 @@ package struct BackupHistory: Sendable {
         guard let id = named ?? header?.id else { return nil }
         var manifests: [BackupManifest] = []
         for name in try storage.folder("full").names().reversed() where UInt64(name) != nil {
-            guard let manifest = try? BackupManifest.unchecked(in: storage.folder("full").folder(name)) else {
-                continue
-            }
+            let folder = storage.folder("full").folder(name)
+            guard let manifest = try Failure.unlessDamaged({ try BackupManifest.unchecked(in: folder) }) else { continue }
             manifests.append(manifest)
             if manifest.cluster == header?.cluster { break }
         }
@@ -67,7 +66,7 @@ package struct BackupHistory: Sendable {
 
     static func newID() -> String { SymmetricKey(size: .bits128).withUnsafeBytes { $0.prefix(6).hexadecimal } }
 
-    static func folderName(_ id: String) -> String { prefix + id }
+    package static func folderName(_ id: String) -> String { prefix + id }
 
     static func find(_ id: String, in destination: any BackupStorage) throws(Failure) -> Self? {
         guard S3Storage.isPlain(id[...]) else { return nil }
@@ -84,8 +83,11 @@ package struct BackupHistory: Sendable {
 
     private static func header(in storage: any BackupStorage) throws(Failure) -> Header? {
         var bytes: [UInt8]?
-        // In a folder that can be listed, an unreadable header is a damaged one.
-        do { bytes = try storage.read(headerName, limit: 4 << 10) } catch { _ = try storage.names() }
+        switch try Failure.verdict(of: { try storage.read(headerName, limit: 4 << 10) }) {
+        case .success(let content): bytes = content
+        // The error is the header's only if its folder can be listed.
+        case .failure: _ = try storage.names()
+        }
         guard let bytes, let header = try? JSONDecoder().decode(Header.self, from: Data(bytes)), header.format >= 1,
             S3Storage.isPlain(header.id[...]), S3Storage.isPlain(header.cluster[...])
         else { return nil }

@@ -30,6 +30,8 @@ struct FollowerSession {
 
     /// When the last complete read-back began, and the full backup that it read.
     private(set) var verified: (began: UInt64, full: UInt64)?
+    /// When the last read-back began that the destination has refused.
+    var readBackRefused: UInt64 = 0
     /// Set until a later full backup has been read back.
     private(set) var damage: String?
     /// When the destination was last listed and the settings were last read; zero if that is due.

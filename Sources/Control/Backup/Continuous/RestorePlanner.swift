@@ -73,17 +73,13 @@ package struct RestorePlanner: Sendable {
 
     /// Returns nil if the file is intact. A file is damaged if it fails twice while its history can be listed.
     ///
-    /// - Throws: If the destination is not available, which says nothing about the file.
+    /// - Throws: If the destination is not available or refuses the read, which says nothing about the file.
     func problem(_ check: Check) throws -> String? {
         var problem = ""
         for _ in 0..<2 {
-            do {
-                try check.run()
-                return nil
-            } catch {
-                problem = "\(error)"
-                _ = try history.storage.names()
-            }
+            guard case .failure(let damage) = try Failure.verdict(of: check.run) else { return nil }
+            problem = damage.description
+            _ = try history.storage.names()
         }
         return problem
     }
@@ -108,4 +104,9 @@ package struct RestorePlanner: Sendable {
         let missing = Set(folder.manifest.files.map(\.name)).subtracting(try folder.storage.names()).min()
         return missing.map { .failure(.failed("\(folder.storage.path(of: $0)) is missing")) } ?? .success(plan)
     }
+}
+
+extension HistoryIndex.Plan {
+    /// Whether it has checkpoints from below feature level 5. Only those lack the clock's time.
+    package var hasEarlyCheckpoints: Bool { checkpoints.contains { $0.clockMilliseconds == nil } }
 }

@@ -13,6 +13,13 @@ final class BackupClient: FollowedCluster {
         let concurrency: Int?
     }
 
+    /// The body of `POST /v1/backup/drills`.
+    private struct Outcome: Encodable {
+        let destination: String
+        var error: String?
+        var settings: Bool?
+    }
+
     private static let retryTime = Duration.seconds(120)
     private static let retryDelay = Duration.milliseconds(250)
     /// Leaves space for one more row of the greatest size within the limit of a request.
@@ -60,8 +67,16 @@ final class BackupClient: FollowedCluster {
     }
 
     func reportDrill(of destination: String, error: String?) async throws {
-        var body = ["destination": destination]
-        body["error"] = error.map { String($0.unicodeScalars.prefix(250)) }
+        try await report(Outcome(destination: destination, error: error))
+    }
+
+    func reportSettings(in folder: String, error: String?) async throws {
+        try await report(Outcome(destination: folder, error: error, settings: true))
+    }
+
+    private func report(_ outcome: Outcome) async throws {
+        var body = outcome
+        body.error = outcome.error.map { String($0.unicodeScalars.prefix(250)) }
         _ = try await send(.POST, "/v1/backup/drills", json: body)
     }
 

@@ -87,10 +87,9 @@ struct WritingOptions: ParsableArguments {
         guard (1...32).contains(parallel) else { throw ValidationError("--parallel must be from 1 to 32") }
     }
 
-    func archive(_ key: SymmetricKey?) throws -> SettingsArchive? {
-        guard let settings else { return nil }
-        guard key != nil else { throw Failure.usage("--settings needs --key-file: secrets are only stored encrypted") }
-        return try SettingsArchive(folder: settings)
+    func check(_ key: SymmetricKey?) throws {
+        guard settings != nil, key == nil else { return }
+        throw Failure.usage("--settings needs --key-file: secrets are only stored encrypted")
     }
 }
 
@@ -128,7 +127,8 @@ struct BackupCreate: AsyncParsableCommand {
     func run() async throws {
         let storage = try BackupOptions.storage(backup.directory)
         let (key, base) = (try backup.key(), try base.map(backup.chain))
-        let settings = try writing.archive(key)
+        try writing.check(key)
+        if let warning = self.base.flatMap(Self.warning(aboutBase:)) { printError(warning) }
         let manifest = try await connection.withCluster(defaultTimeout: BackupCommands.defaultTimeout) { cluster in
             let client = BackupClient(cluster)
             if at?.milliseconds != nil, let lag = try await client.status().lagSeconds, lag > 1 {
@@ -143,8 +143,28 @@ struct BackupCreate: AsyncParsableCommand {
             (writer.timestamp, writer.concurrency) = (at?.timestamp, writing.parallel)
             return try await writer.run()
         }
-        if let settings, let key { try settings.write(to: storage, key: key) }
         try BackupSummary(manifest).write("Backed up", connection.output)
+        if let folder = writing.settings, let key { try await storeSettings(folder, in: storage, key: key) }
+    }
+
+    /// The nightly timer removes the folders with such a name.
+    static func warning(aboutBase base: String) -> String? {
+        guard BackupOptions.normalized(base).contains(#//\d{4}-\d\d-\d\dT\d{6}Z$/#) else { return nil }
+        return "Warning: --base is a nightly backup. Once it is removed, this backup cannot be restored. "
+            + "To keep it, rename its folder before you use it as a base."
+    }
+
+    /// It follows the data, so that a problem with the settings does not cost the data's backup.
+    private func storeSettings(_ folder: String, in storage: any BackupStorage, key: SymmetricKey) async throws {
+        var failure: (any Error)?
+        do { try SettingsArchive(folder: folder).write(to: storage, key: key) } catch { failure = error }
+        // Nodes of earlier releases refuse the report.
+        try? await connection.withCluster {
+            try await BackupClient($0).reportSettings(in: BackupOptions.name(of: folder), error: failure.map { "\($0)" })
+        }
+        guard let failure else { return }
+        printError("The data is backed up, but the settings are not.")
+        throw failure
     }
 }
 
@@ -169,6 +189,7 @@ struct BackupVerify: ParsableCommand {
 
     func run() throws {
         let (chain, isDamaged) = try point.read(backup, prefersNewest: true)
+        try point.checkSettings(backup)
         try BackupSummary(chain).write("Verified", output)
         if isDamaged {
             throw Failure.failed("the backup has bad files. A restore reaches \(chain.manifest.time) without them")

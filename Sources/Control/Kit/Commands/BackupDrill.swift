@@ -8,8 +8,8 @@ struct BackupDrill: AsyncParsableCommand {
         discussion: """
             The node runs on this machine, has no gateway and no mail server, and is removed afterwards. The backup \
             and the real cluster are not changed. It needs disk space for all data, and takes at least a minute. Exits \
-            with 1 if the backup cannot be restored or a rule is broken. With --report, that is also an incident of \
-            the cluster, until a drill passes.
+            with 1 if the backup cannot be restored or a rule is broken. With --report, it takes the cluster's own \
+            history, and a failure is an incident until a drill passes.
 
             EXAMPLES
               galactl backup drill s3://backups/gala --key-file /etc/gala/backup/key
@@ -36,19 +36,38 @@ struct BackupDrill: AsyncParsableCommand {
     private static let spaceFactor = 3
 
     func run() async throws {
+        guard report else { return try await drill(point, of: nil) }
+        let status = try await withClient { try await $0.status() }
+        var own = point
+        own.history = ownHistory(status) ?? point.history
+        if let named = point.history, named != own.history {
+            printError("History \(named) is not the one that this cluster extends, so the result is not reported.")
+            return try await drill(point, of: nil)
+        }
         var failure: (any Error)?
-        do { try await drill() } catch { failure = error }
-        if report {
-            do {
-                try await connection.withCluster(defaultTimeout: BackupCommands.defaultTimeout) {
-                    let name = BackupOptions.name(of: backup.directory)
-                    try await BackupClient($0).reportDrill(of: name, error: failure.map { "\($0)" })
-                }
-            } catch  where failure != nil {
-                printError("The failure was not reported to the cluster: \(error)")
-            }
+        do { try await drill(own, of: status.cluster) } catch { failure = error }
+        do {
+            let name = BackupOptions.name(of: backup.directory)
+            try await withClient { try await $0.reportDrill(of: name, error: failure.map { "\($0)" }) }
+        } catch  where failure != nil {
+            printError("The failure was not reported to the cluster: \(error)")
         }
         if let failure { throw failure }
+    }
+
+    /// Returns the history that the cluster expects in the destination, which other clusters may use too.
+    func ownHistory(_ status: BackupStatus) -> String? {
+        // The drill itself reports a destination that cannot be listed.
+        let folders = (try? BackupOptions.storage(backup.directory).names()) ?? []
+        let record =
+            status.expected.first { $0.name == BackupOptions.name(of: backup.directory) }
+            ?? status.expected.first { folders.contains(BackupHistory.folderName($0.history)) }
+            ?? status.expected.first { $0.location == BackupOptions.normalized(backup.directory) }
+        return record?.history
+    }
+
+    private func withClient<Value>(_ body: (BackupClient) async throws -> Value) async throws -> Value {
+        try await connection.withCluster(defaultTimeout: BackupCommands.defaultTimeout) { try await body(BackupClient($0)) }
     }
 
     /// The folder may be on the disk of a live node.
@@ -62,9 +81,14 @@ struct BackupDrill: AsyncParsableCommand {
         )
     }
 
-    private func drill() async throws {
+    /// - Parameter cluster: The cluster that the backup must be of, if any.
+    private func drill(_ point: RestorePointOptions, of cluster: String?) async throws {
         let began = ContinuousClock.now
         let chain = try point.read(backup, prefersNewest: true).chain
+        if let cluster, chain.manifest.cluster != cluster {
+            throw Failure.failed("the backup is of cluster \(chain.manifest.cluster), not of \(cluster)")
+        }
+        try point.checkSettings(backup)
         try checkSpace(for: chain)
         let outcome = try await cancellingOnSignals { [workDirectory] in
             do {

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Glibc
 
 struct BackupFollow: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -29,30 +30,41 @@ struct BackupFollow: AsyncParsableCommand {
     var fullEvery = 24
     @Option(help: ArgumentHelp("The number of full backups to keep, with the changes since.", valueName: "n"))
     var keep = 7
-    @Option(help: ArgumentHelp("The time between two read-backs.", valueName: "hours"))
-    var verifyEvery = 6
+    @Option(help: ArgumentHelp("The time between two read-backs. Default: 6, or 24 in S3.", valueName: "hours"))
+    var verifyEvery: Int?
     /// These three shorten the trials.
     @Option(help: .private) var intervalMilliseconds: Int?
     @Option(help: .private) var verifyEverySeconds: Int?
     @Option(help: .private) var listEverySeconds: Int?
     @OptionGroup var connection: ConnectionOptions
 
+    /// Each read-back downloads a full backup, which object stores charge for.
+    var verifyHours: Int { verifyEvery ?? (backup.directory.hasPrefix(S3Storage.scheme) ? 24 : 6) }
+
+    /// Nil for a pipe, which can be read only once.
+    private var regularKeyFile: String? {
+        var status = stat()
+        guard let path = backup.keyFile, stat(path, &status) == 0 else { return nil }
+        return status.st_mode & S_IFMT == S_IFREG ? path : nil
+    }
+
     func validate() throws {
         guard (1...60).contains(interval) else { throw ValidationError("--interval must be from 1 to 60") }
         guard (1...8_760).contains(fullEvery) else { throw ValidationError("--full-every must be from 1 to 8760") }
-        guard (1...24).contains(verifyEvery) else { throw ValidationError("--verify-every must be from 1 to 24") }
+        guard (1...24).contains(verifyHours) else { throw ValidationError("--verify-every must be from 1 to 24") }
         guard keep >= 1 else { throw ValidationError("--keep must be at least 1") }
     }
 
     func run() async throws {
         let key = try backup.key()
-        _ = try writing.archive(key)
+        try writing.check(key)
         let destination = try BackupOptions.storage(backup.directory).requiringFolder()
         var options = BackupFollower.Options()
         options.name = BackupOptions.name(of: backup.directory)
+        options.keyFile = regularKeyFile
         options.interval = .milliseconds(intervalMilliseconds ?? interval * 1_000)
         options.fullInterval = .seconds(fullEvery * 3_600)
-        options.verifyInterval = .seconds(verifyEverySeconds ?? verifyEvery * 3_600)
+        options.verifyInterval = .seconds(verifyEverySeconds ?? verifyHours * 3_600)
         if let listEverySeconds { options.listInterval = .seconds(listEverySeconds) }
         (options.keep, options.concurrency, options.settingsFolder) = (keep, writing.parallel, writing.settings)
         try await connection.withCluster(defaultTimeout: BackupCommands.defaultTimeout) { cluster in

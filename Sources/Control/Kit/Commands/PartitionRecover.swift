@@ -86,7 +86,8 @@ extension PartitionCommands {
             let findings = """
                 \(table)
                 A partition's writes after its last one may be missing, even acknowledged ones, and transactions around
-                that time may be half committed. Undecided entries take effect.
+                that time may be half committed. Undecided entries take effect. If no survivor has heard of a split or
+                merge, its keys stay unavailable. A restore of a continuous backup has neither risk.
                 """
             return """
                 lost: \(report.lost.joined(separator: ", ")); surviving: \(report.survivors.joined(separator: ", "))
@@ -107,6 +108,9 @@ extension PartitionCommands {
               3. galactl verify --last-passing    finds half committed transactions, and the last moment without any
               4. galactl ledger reconcile         finds card payments that were lost
               5. galactl config set effects run
+            If step 3 cannot read all keys, restore a backup. It does not know applications' rules: have their owners
+            check their data. Namespaces grant no lease or lock until their longest one has passed, so Patroni has no
+            primary meanwhile. See galactl namespace list, and galactl namespace resume.
             See "Recover from the loss of a majority" in the operations manual.
 
             """

@@ -18,6 +18,10 @@ struct RestorePointOptions: ParsableArguments {
 
     /// An idle cluster stores a checkpoint every minute, so a shorter distance to `--at` is normal.
     private static let usualMilliseconds: UInt64 = 150_000
+    private static let earlyCheckpointsWarning = """
+        Warning: some checkpoints are from below feature level 5. If release f016da67 abandoned a split meanwhile, they \
+        may lack writes, which no file shows. If the cluster still runs, finalize its upgrade and run galactl backup full.
+        """
 
     /// Shows the plan, and returns the backup, which it has read completely.
     ///
@@ -58,6 +62,7 @@ struct RestorePointOptions: ParsableArguments {
             } else if !hasShownPlan {
                 try checkDistance(of: plan.milliseconds, plan.timestamp, dialogue)
             }
+            if plan.hasEarlyCheckpoints, !hasShownPlan { dialogue.say(Self.earlyCheckpointsWarning) }
             hasShownPlan = true
         }
         let chain = try RestorePlanner(history, key: key).chain(at: wanted, in: index, reader: reader, approve: approve)
@@ -78,6 +83,20 @@ struct RestorePointOptions: ParsableArguments {
         dialogue.say("Plan: cluster \(manifest.cluster) as of \(Self.text(time, timestamp)), from a single backup.")
         try checkDistance(of: time, timestamp, dialogue)
         return try chain.verified(progress: BackupProgress("Verified", of: manifest.keys).report)
+    }
+
+    /// Reads the settings that `restore-settings` would take, if the backup has any.
+    func checkSettings(_ backup: BackupOptions) throws {
+        guard let key = try backup.key() else { return }
+        let storage = try BackupOptions.storage(backup.directory)
+        guard let (history, index) = try choose(in: storage, prefersNewest: true) else {
+            if try storage.has(SettingsArchive.name) { _ = try SettingsArchive(from: storage, key: key) }
+            return
+        }
+        let limit = at == nil ? UInt64.max : try wanted(in: history, index)
+        let versions = try history.settingsVersions()
+        guard let version = versions.last(where: { $0 <= limit }) ?? versions.first else { return }
+        _ = try history.settings(version: version, key: key)
     }
 
     /// Returns the settings of the chosen time, and shows their version.

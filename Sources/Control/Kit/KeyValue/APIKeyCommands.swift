@@ -160,7 +160,8 @@ struct RestoredApplications: Encodable {
         }
         if !waitingNamespaces.isEmpty {
             printError(
-                "\nThese namespaces grant no lease or lock while old holders may run. See galactl namespace resume."
+                "\nThese namespaces grant no lease or lock while old holders may run, so their applications elect no "
+                    + "leader, and Patroni has no primary. Once the holders have stopped, run galactl namespace resume."
             )
             printError(waitingNamespaces.table)
         }

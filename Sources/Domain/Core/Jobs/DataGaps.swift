@@ -108,7 +108,19 @@ extension Transaction {
     package func recordLostPayment(begun: Instant) async throws(TransactionError) {
         var gaps = try await dataGaps()
         let now = try await now()
+        let knownCount = gaps.count
         gaps.countPayment(begun: min(begun, now), at: now)
         put(gaps, at: DataGaps.key)
+        guard gaps.count > knownCount else { return }
+        try await raise(Incident(.dataLost, "The gateway has a payment of \(begun) that the cluster lacked.", at: now))
     }
+}
+
+extension Incident.Kind {
+    fileprivate static let dataLost = Self(
+        "lost-data",
+        .warning,
+        title: "The site has lost data, perhaps by starting from an old disk image",
+        remedy: "Ask the operator to follow \"Start a copy of a cluster\" in the manual at once."
+    )
 }

@@ -190,6 +190,7 @@ actor EffectsGate {
     private(set) var mustHold: Bool
     private var known: (isOpen: Bool, at: Instant)?
     private var refreshesInFlight = 0
+    private var isPaused = false
 
     /// - Parameter effects: Nil if calls are never held.
     init(_ effects: Effects?, mustHold: Bool) {
@@ -200,9 +201,15 @@ actor EffectsGate {
     /// Whether calls were held at the last check.
     var isHeld: Bool { known?.isOpen == false }
 
+    func setPaused(_ isPaused: Bool) {
+        self.isPaused = isPaused
+        known = nil
+    }
+
     /// Returns whether calls may be made; false if the store cannot be read.
     func isOpen(_ now: Instant) async -> Bool {
         guard let effects else { return true }
+        if isPaused, !mustHold { return false }
         if let known, known.at <= now {
             let age = now.duration(since: known.at)
             if age < Self.cacheLifetime { return known.isOpen }

@@ -65,6 +65,9 @@ public actor JobWorkers {
     /// Whether the hold that was requested at startup is not stored yet.
     package var isHoldPending: Bool { get async { await effects.mustHold } }
 
+    /// Keeps this node from making outbound calls, or allows them again. Nothing is stored, and other jobs go on.
+    package func setCallsPaused(_ isPaused: Bool) async { await effects.setPaused(isPaused) }
+
     /// Runs until the task is cancelled, then waits for calls in flight to finish.
     public func run() async {
         await withDiscardingTaskGroup { group in

@@ -1,0 +1,55 @@
+package import APICore
+internal import DomainBackup
+internal import KVStore
+internal import ServiceLifecycle
+
+/// Runs the jobs, but after a long stop, delays their outbound calls until a follower has reported.
+///
+/// Only a follower can tell an old disk image from a machine that was off: its history is ahead of the image, and its
+/// first report then holds the effects. The delay is limited, because a failed backup must not stop the site's mail.
+package struct DiskImageGuard: Service {
+    /// An ordinary restart takes less.
+    private static let minSilence = Duration.seconds(120)
+    private static let maxDelaySeconds = 60
+
+    private let followers: BackupFollowers
+    private let database: Database
+    private let jobs: JobService
+    private let startedAt: Instant
+
+    /// - Parameter startedAt: By the machine's clock, because cluster time may have stood still in the image.
+    package init(_ platform: any CorePlatform, startedAt: Instant) {
+        followers = platform.backupMonitor.followers
+        database = platform.services.database
+        jobs = platform.work
+        self.startedAt = startedAt
+    }
+
+    package func run() async throws {
+        let first = try? await checkpoints()
+        if let first, !mayBeImage(first) { return try await jobs.run() }
+        await jobs.workers.setCallsPaused(true)
+        async let _ = resumeCalls(after: first)
+        try await jobs.run()
+    }
+
+    private func resumeCalls(after first: [Timestamp]?) async throws {
+        var first = first
+        for _ in 0..<Self.maxDelaySeconds {
+            try await Task.sleep(for: .seconds(1))
+            guard let latest = try? await checkpoints() else { continue }
+            first = first ?? latest
+            if latest != first || !mayBeImage(latest) { break }
+        }
+        await jobs.workers.setCallsPaused(false)
+    }
+
+    func mayBeImage(_ checkpoints: [Timestamp]) -> Bool {
+        checkpoints.max().map { $0.instant.advanced(by: Self.minSilence) < startedAt } ?? false
+    }
+
+    /// Returns the checkpoint that each follower has last recorded.
+    func checkpoints() async throws -> [Timestamp] {
+        try await followers.destinations(in: database.snapshot()).filter(\.continues).map(\.record.checkpoint)
+    }
+}
