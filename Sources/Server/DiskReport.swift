@@ -16,6 +16,7 @@ struct DiskReport: Sendable {
         let effect = level.refusedWrites.map { ", at which a majority would refuse \($0)" } ?? ""
         let remedy = "free space or enlarge its disk; see \"Full disks\" in the manual"
         return SetupCheck("disk-space", level < .reserve ? .warning : .failed, "\(finding)\(effect): \(remedy)")
+            .about(node: node)
     }
 
     var metrics: [MetricFamily] {

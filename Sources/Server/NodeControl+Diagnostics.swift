@@ -14,7 +14,19 @@ extension RestoreInspector: NodeDiagnostics {
 extension NodeControl: NodeDiagnostics {
     func diagnostics() async -> [SetupCheck] {
         CertificateChecks(configuration: configuration, now: Date()).all + [SystemTimeZones.check, tableCheck]
-            + (await connectionChecks()) + (await diskChecks())
+            + (await connectionChecks()) + (await diskChecks()) + recipientChecks
+    }
+
+    /// With the site, the check of mail covers this.
+    private var recipientChecks: [SetupCheck] {
+        guard !configuration.hasSite else { return [] }
+        let check = SetupCheck(
+            "incidents",
+            configuration.outgoing.incidentWebhook != nil,
+            ok: "they are sent to incidents.webhook",
+            warning: "nobody is told of a full disk or a lost node, unless Prometheus does it: set incidents.webhook"
+        )
+        return [check]
     }
 
     /// The check of the peers reports a store that does not respond.
@@ -42,6 +54,7 @@ extension NodeControl: NodeDiagnostics {
         if unreachable.isEmpty { return [SetupCheck("peers", .ok, "no connection to another node is failing")] }
         return unreachable.map { peer in
             SetupCheck("peers", .failed, "node \(configuration.nodeID) cannot reach node \(peer.id): \(peer.reason)")
+                .about(node: peer.id.rawValue)
         }
     }
 }

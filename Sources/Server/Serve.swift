@@ -111,6 +111,10 @@ struct Serve: AsyncParsableCommand {
     var mailConnections: String?
     @Option(help: ArgumentHelp("The proxy for outgoing HTTP requests: http://HOST:PORT.", valueName: "url"))
     var outboundProxy: String?
+    @Option(help: ArgumentHelp("The URL that every incident is posted to.", valueName: "url"))
+    var incidentsWebhook: String?
+    @Option(help: ArgumentHelp("How long a check fails before it is an incident. Default: 300.", valueName: "seconds"))
+    var incidentsGraceSeconds: String?
     @Option(help: ArgumentHelp("The SMS provider's URL.", valueName: "url"))
     var smsUrl: String?
     @Option(help: ArgumentHelp("The push provider's URL.", valueName: "url"))
@@ -236,6 +240,7 @@ struct Serve: AsyncParsableCommand {
             .mailFrom: mailFrom, .smsURL: smsUrl, .pushURL: pushUrl, .notificationsSecrets: notificationsSecrets,
             .twilioAccount: twilioAccount, .twilioFrom: twilioFrom, .twilioSecrets: twilioSecrets,
             .twilioURL: twilioUrl, .mailConnections: mailConnections, .outboundProxy: outboundProxy,
+            .incidentsWebhook: incidentsWebhook, .incidentsGraceSeconds: incidentsGraceSeconds,
             .notificationsFirstRetrySeconds: notificationsFirstRetrySeconds,
             .inboundSecrets: inboundSecrets, .webhooksPrivateAddresses: webhooksPrivateAddresses,
             .dispatchSocialSecrets: dispatchSocialSecrets,

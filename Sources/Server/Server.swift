@@ -107,6 +107,15 @@ struct Server {
                 }
             )
         }
+        var watchers: [any Service] = [follower]
+        if let money = platform?.money {
+            let monitor = http.findingMonitor(
+                money,
+                gracePeriod: .seconds(configuration.outgoing.incidentGraceSeconds),
+                webhook: configuration.outgoing.incidentWebhook
+            )
+            watchers.append(AfterRestore(gate: money.restoreGate, service: monitor))
+        }
         var cardServices: [any Service] = cards.map { [$0.service] } ?? []
         if let cards, let settings = platform?.money.configuration.settings {
             cardServices.append(
@@ -116,7 +125,7 @@ struct Server {
         var group = ServiceGroupConfiguration(
             // Services stop in reverse order.
             services: [parts.service, outside.service] + cardServices + (platform?.services ?? [])
-                + [follower] + listeners + [parts.retreat] + (notice.map { [$0] } ?? []),
+                + watchers + listeners + [parts.retreat] + (notice.map { [$0] } ?? []),
             gracefulShutdownSignals: [.sigterm, .sigint],
             logger: logger
         )

@@ -265,7 +265,7 @@ import Testing
         expect(try new.read("backup/key", limit: .max) == [0, 255])
         expect(try new.read("first-start", limit: .max) == Array("FIRST_START=--bootstrap --restore\n".utf8))
         #expect(throws: Failure.self) { try archive.unpack(into: new.location) }
-        #expect(throws: Failure.self) { try WritingOptions.parse(["--settings", old.location]).archive(nil) }
+        #expect(throws: Failure.self) { try WritingOptions.parse(["--settings", old.location]).check(nil) }
     }
 
     @Test(

@@ -6,6 +6,8 @@ import ModelStore
 import Synchronization
 import Testing
 
+@testable import DomainCommitments
+@testable import DomainDonors
 @testable import DomainTickets
 @testable import GalactlBackup
 @testable import GalactlKit
@@ -80,5 +82,43 @@ import Testing
             Set(try rows(model)["ticket-sales", default: []].map { try $0.record(TicketSales.self).publicKey })
         }
         #expect(!keys[0].isEmpty && keys[0].count == keys[1].count && keys[0].isDisjoint(with: keys[1]))
+    }
+}
+
+@Suite struct CarryOverDeclarationTests {
+    private enum Forgetful: Capability {
+        static let tables: [any DeclaredTables] = [
+            TableDeclaration(.extended(999), "prizes", key: "", value: .bytes("any"), personalData: .none)
+        ]
+
+        static func register(in registry: inout ServiceRegistry) {}
+    }
+
+    private func row(_ key: DomainKey, _ value: [UInt8] = [1]) -> EntryPage.Entry {
+        EntryPage.Entry(key: key.bytes, entry: StoredEntry(.bytes(value), version: Timestamp(5)))
+    }
+
+    @Test func everyTableDeclaresWhetherItIsCarriedOver() {
+        #expect(CarryOver(Capabilities.all).unlistedTables.sorted() == [])
+    }
+
+    @Test func aRowOfAnUnlistedTableFails() {
+        var carryOver = CarryOver(Capabilities.all + [Forgetful.self])
+        #expect(throws: RecordError.self) { try carryOver.read(row(DomainKey(.extended(999), in: Bucket(0)))) }
+    }
+
+    @Test func theFirstDayAndTheLevelsAreKeptAndAWebhookIsNamed() throws {
+        var book = ContactBook()
+        book.firstDay = CalendarDate("2026-01-01")
+        let kept = [
+            row(DonorKeys.book(of: OrganizationID(7)), book.encoded),
+            row(RaiseLevels.key(of: EventID(8)), RaiseLevels([500]).encoded),
+        ]
+        let webhooks = try #require(TableCatalog(Capabilities.all).declarations.first { $0.name == "webhooks" })
+        var carryOver = CarryOver(Capabilities.all)
+        for entry in kept + [row(DomainKey(webhooks.table, in: Bucket(0)))] { try carryOver.read(entry) }
+        let live = try carryOver.finish { ([], []) }
+        #expect(kept.allSatisfy { live.contains($0) })
+        #expect(carryOver.toSetUpAgain == ["webhooks"])
     }
 }

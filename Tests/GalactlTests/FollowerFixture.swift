@@ -51,10 +51,15 @@ final class FollowerFixture {
 
     // MARK: Following
 
-    func follower(of source: FollowedModel? = nil, to storage: (any BackupStorage)? = nil) -> BackupFollower {
+    func follower(
+        of source: FollowedModel? = nil,
+        to storage: (any BackupStorage)? = nil,
+        host: String = "test"
+    ) -> BackupFollower {
         let (source, storage) = (source ?? cluster, storage ?? destination)
         var options = options
-        options.name = BackupStatus.Destination.name(location: storage.location, host: "test")
+        options.name = BackupStatus.Destination.name(location: storage.location, host: host)
+        options.keyFile = key.map { _ in root + "/key" }
         options.clockMilliseconds = { source.clockMilliseconds }
         return BackupFollower(source, to: storage, key: key, options) { _ in }
     }

@@ -213,15 +213,16 @@ public struct HTTPService: Service {
 
     /// Serves until the process shuts down gracefully, or the listening socket fails.
     public func run() async throws {
-        await incidents?.onRaise { [logger] incident in
-            logger.log(
-                level: incident.severity == .failure ? .error : .warning,
-                "\(incident.title); see galactl doctor",
-                metadata: ["incident": "\(incident.name)", "reason": "\(incident.detail)"]
-            )
-        }
+        await incidents?.onRaise { [logger] in logger.log($0) }
         async let _ = pageServices.api.sessions.users?.keyUsage.run()
         try await application().run()
+    }
+
+    /// Returns the service that raises an incident when one of this server's checks keeps failing.
+    package func findingMonitor(_ platform: Platform, gracePeriod: Duration, webhook: String?) -> any Service {
+        FindingMonitor(platform, gracePeriod: gracePeriod, webhook: webhook, logger: logger) { [pages = pageServices] in
+            await Findings(pages.inspector, platform, groups: pages.groups, hasSite: pages.api.hasSite)
+        }
     }
 
     /// Returns the application, which tests can call without a listening socket.

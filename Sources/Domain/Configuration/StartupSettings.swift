@@ -47,6 +47,10 @@ package enum StartupSettings {
             names: ["etcd.listen", "etcd.namespace", "etcd.urls", "etcd.clientAuthority"],
             reason: "It decides where a node listens for etcd's clients, and whether they log in."
         ),
+        Group(
+            names: ["incidents.webhook", "incidents.graceSeconds"],
+            reason: "A node needs it while the store has failed, and a stolen session must not silence incidents."
+        ),
         Group(names: ["site.enabled"], reason: "It decides which routes and pages a node has."),
         Group(
             names: ["security.secondFactor", "security.staffLogins"],

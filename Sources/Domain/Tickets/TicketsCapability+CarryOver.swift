@@ -35,7 +35,9 @@ extension CarriedRows {
     /// Blocks as many as still fit, because the type or the event may have become smaller since.
     fileprivate mutating func blockUsedPlaces(of rehearsed: TicketType, from row: ScannedEntry) {
         var type = rehearsed
-        let (ofEvent, ofType) = (TicketKeys.places(.free, of: type.event), TicketKeys.places(.free, of: type.event, type.id))
+        let (ofEvent, ofType) = (
+            TicketKeys.places(.free, of: type.event), TicketKeys.places(.free, of: type.event, type.id)
+        )
         let count = min(type.usedBlocked, min(sum(at: ofEvent), sum(at: ofType)) / type.details.admits)
         type.details.blocked += count
         type.usedBlocked = 0

@@ -34,6 +34,9 @@ extension Configuration {
         var allowsPrivateAddresses: Bool
         var mailConnections = 4
         var proxy: OutboundProxy?
+        var incidentWebhook: String?
+        /// How long a check must fail before it is an incident.
+        var incidentGraceSeconds = 300
     }
 }
 

@@ -42,6 +42,8 @@ enum SettingName: String, CaseIterable {
     case mailAuthority = "mail.authority"
     case mailConnections = "mail.connections"
     case outboundProxy = "outbound.proxy"
+    case incidentsWebhook = "incidents.webhook"
+    case incidentsGraceSeconds = "incidents.graceSeconds"
     case mailFrom = "mail.from"
     case smsURL = "sms.url"
     case pushURL = "push.url"

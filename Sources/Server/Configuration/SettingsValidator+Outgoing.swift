@@ -18,7 +18,9 @@ extension SettingsValidator {
             firstRetrySeconds: int(.notificationsFirstRetrySeconds, in: 1...3_600, or: 5) ?? 0,
             allowsPrivateAddresses: choice(.webhooksPrivateAddresses, ["refuse", "allow"]) == "allow",
             mailConnections: int(.mailConnections, in: 1...32, or: 4) ?? 4,
-            proxy: outboundProxy()
+            proxy: outboundProxy(),
+            incidentWebhook: provider(.incidentsWebhook),
+            incidentGraceSeconds: int(.incidentsGraceSeconds, in: 5...3_600, or: 300) ?? 300
         )
         if settings.value(.notificationsSecrets) == nil {
             let user = [SettingName.mailURL, .smsURL, .pushURL].first { settings.value($0) != nil }

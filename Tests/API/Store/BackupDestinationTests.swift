@@ -77,6 +77,49 @@ import Testing
 
     private static let late = "The continuous backup is late"
 
+    @Test func aFollowerThatStoresButCannotVerifyIsAnIncident() async throws {
+        try await Scene.run { scene async throws in
+            for minute in 0...12 {
+                if minute == 10 { expect(await scene.incidents() == []) }
+                try await scene.report("a", #", "restorable": "NOW", "error": "the key file has changed""#)
+                try await scene.server.platform.backupMonitor.refresh()
+                scene.server.backend.advance(by: .seconds(60))
+            }
+            expect(await scene.incidents() == ["The continuous backup may not be restorable"])
+            expect(try await scene.notifications() == 1)
+            try await scene.report("a")
+            try await scene.server.platform.backupMonitor.refresh()
+            expect(await scene.incidents() == [])
+        }
+    }
+
+    @Test func aSingleBackupWithoutItsSettingsIsAnIncidentUntilOneHasThem() async throws {
+        try await Scene.run { scene async throws in
+            for (member, checks) in [(#", "error": "too large""#, ["warning"]), ("", [])] {
+                let body = #"{"destination": "/etc/gala", "settings": true\#(member)}"#
+                _ = try await scene.client.send(.post, "/v1/backup/drills", body: body)
+                expect(try await scene.checks("backup-settings") == checks)
+            }
+        }
+    }
+
+    @Test func onlyALongStopBesideAFollowerMayBeADiskImage() async throws {
+        try await Scene.run { scene async throws in
+            let platform = scene.server.platform
+            func mayBeImage(afterSeconds seconds: Int) async throws -> Bool {
+                let node = DiskImageGuard(platform, startedAt: platform.services.now.advanced(by: .seconds(seconds)))
+                return node.mayBeImage(try await node.checkpoints())
+            }
+            expect(try await !mayBeImage(afterSeconds: 3_600))
+            try await scene.report("a")
+            expect(try await [mayBeImage(afterSeconds: 30), mayBeImage(afterSeconds: 3_600)] == [false, true])
+            for isPaused in [true, false] {
+                await platform.work.workers.setCallsPaused(isPaused)
+                expect(await platform.work.workers.effects.isOpen(platform.services.now) != isPaused)
+            }
+        }
+    }
+
     @Test func aStoppedFollowerIsUnverifiedAndThenAnIncidentWhileAnotherGoesOn() async throws {
         try await Scene.run { scene async throws in
             for id in ["a", "b"] { try await scene.report(id) }

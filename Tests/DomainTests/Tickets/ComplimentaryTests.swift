@@ -47,6 +47,21 @@ import Testing
         expect(try await platform.breaches() == [])
     }
 
+    @Test(arguments: [nil, 1])
+    func goingLiveBlocksThePlacesThatOrganizersLastSet(changed: Int64?) async throws {
+        let event = try await platform.event(capacity: 6)
+        let type = try await platform.type(of: event, price: 100, quantity: 5) { $0.blocked = 2 }
+        _ = try await give([(type, 3)], at: event, key: "a")
+        if let changed { try await platform.change(type, of: event) { $0.blocked = changed } }
+        var carryOver = CarryOver(Capabilities.all)
+        for row in platform.model.contents { try carryOver.read(row) }
+        let live = TicketPlatform()
+        for row in try carryOver.finish(newSigningKey: { ([1], [2]) }) { live.model.damage(row.key, row.entry.content) }
+        let places = try await live.tickets.types.availability(of: event).types[0].places
+        #expect(places.blocked == changed ?? 2)
+        #expect(places.available == 5 - places.blocked && places.held == 0)
+    }
+
     /// They can also be revoked by a refund.
     @Test func complimentaryPlacesDoNotCountTowardsTheUserLimit() async throws {
         let event = try await platform.event(capacity: 6)

@@ -1,4 +1,4 @@
-"""Prints the table of docs/operating/backup-s3.md: what a follower with the default settings costs in 30 days.
+"""Prints the table of docs/operating/backup-s3.md: what a follower with `--verify-every 6` costs in 30 days.
 
 The checkpoints are counted at their real pace. A listing, a read-back and a full backup are counted once each, without
 their requests for the log, which grow through the day. Those follow from the measured sizes of a file and of an entry.
@@ -18,7 +18,7 @@ from harness import Cluster, Sandbox, check, gift, say, wait_for
 from s3 import BUCKET, start_recorded_s3
 
 DAYS, DAY, PAGE = 30, 86_400, 1_000
-# The follower's defaults
+# The follower's settings
 KEEP, LIST_SECONDS, VERIFY_SECONDS = 7, 600, 6 * 3_600
 GIFT_SECONDS = 4
 

@@ -53,6 +53,7 @@ struct ConsoleOverviewPages: PageGroup {
             let incidents = await platform.notifications.incidents.open()
             // Each open incident is also a check.
             checks += (results?.checks ?? []).filter { check in !incidents.contains { $0.name == check.name } }
+            checks.removeAll { check in incidents.contains { $0.detail.contains(check.detail) } }
             view.checkedAt = results?.at.consoleText
             view.incidents = incidents.map { FindingRow($0) }
             view.queues = await rows

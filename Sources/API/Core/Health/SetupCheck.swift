@@ -8,11 +8,13 @@ package struct SetupCheck: Hashable, Sendable {
         case failed
     }
 
-    /// A stable name without spaces, such as `gateway-key`.
+    /// A stable name without spaces, such as `gateway-key`. ``CheckCatalog`` must list it.
     package let name: String
     package let status: Status
     /// The finding and, unless it is ok, the remedy.
     package let detail: String
+    /// Tells the incidents of one check apart, such as `node 2`.
+    package private(set) var subject: String?
 
     package init(_ name: String, _ status: Status, _ detail: String) {
         self.name = name
@@ -24,4 +26,12 @@ package struct SetupCheck: Hashable, Sendable {
     package init(_ name: String, _ passes: Bool, ok: String, warning: String) {
         self.init(name, passes ? .ok : .warning, passes ? ok : warning)
     }
+
+    package func about(_ subject: String) -> Self {
+        var check = self
+        check.subject = subject
+        return check
+    }
+
+    package func about(node: UInt64) -> Self { about("node \(node)") }
 }

@@ -8,13 +8,14 @@ extension Payments {
         Incident.Kind.gatewayKey, .gatewayPermissions, .gatewayAccount, .gatewayMode, .amountMismatch,
     ].map(\.name)
 
-    /// The incidents that the checks of the same names report.
-    private static let backupIncidents = ["backup", "backup-drill", "continuous-backup"]
+    /// The incidents that other checks report.
+    private static let checkedIncidents =
+        ["backup", "backup-drill", "backup-settings", "continuous-backup"] + CheckCatalog.rules.map(\.name)
 
     /// The check of the key, and one check for each other open incident.
     func setupChecks() async -> [SetupCheck] {
         let key = await checkKey()
-        let reported = Self.backupIncidents + (key == nil ? [] : Self.keyIncidents)
+        let reported = Self.checkedIncidents + (key == nil ? [] : Self.keyIncidents)
         let others = await incidents.open().filter { !reported.contains($0.name) }
         return (key.map { [$0] } ?? [])
             + others.map { SetupCheck($0.name, $0.severity == .failure ? .failed : .warning, $0.text) }
@@ -50,6 +51,8 @@ extension Payments {
         return [MetricFamily("gala_gateway_errors_total", .counter, help: help, samples: samples)]
     }
 }
+
+extension PaymentRoutes: ProbesProvider {}
 
 extension ProblemKind {
     package static let gatewayUnavailable = ProblemKind(

@@ -2,7 +2,7 @@ package import APICore
 internal import APIKit
 internal import BackupFormat
 internal import DomainBackup
-internal import KVStore
+package import KVStore
 internal import NIOConcurrencyHelpers
 internal import ServiceLifecycle
 
@@ -77,7 +77,7 @@ package final class BackupMonitor: Service {
     }
 
     /// Includes the holds that this node has yet to store.
-    func holdsEffects() async throws(TransactionError) -> Bool {
+    package func holdsEffects() async throws(TransactionError) -> Bool {
         if await jobs.workers.isHoldPending { return true }
         let setting = try await effects.setting(in: services.database.snapshot())
         return setting.record.mode == .hold || setting.version < services.database.recoveredAt

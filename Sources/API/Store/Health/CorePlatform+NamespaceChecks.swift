@@ -26,13 +26,13 @@ extension CorePlatform {
                 "namespace \(name) uses \(namespace.usage.bytes) of its \(namespace.quotaBytes) bytes"
                 + (namespace.isOverQuota ? ", and refuses new data" : "")
                 + ": delete keys, or raise its quota at /console/namespaces/\(name)"
-            checks.append(SetupCheck("namespace-quota", .warning, detail))
+            checks.append(SetupCheck("namespace-quota", .warning, detail).about(name))
         }
         if namespace.usage.outcomeBytes >= namespace.outcomeQuotaBytes * nearQuotaPercent / 100 {
             let detail =
                 "the outcomes of transactions in namespace \(name) use \(namespace.usage.outcomeBytes) of their "
                 + "\(namespace.outcomeQuotaBytes) bytes: send idSeconds, or raise its quota at /console/namespaces/\(name)"
-            checks.append(SetupCheck("namespace-quota", .warning, detail))
+            checks.append(SetupCheck("namespace-quota", .warning, detail).about(name))
         }
         if let end = namespace.waitsUntil {
             let detail =

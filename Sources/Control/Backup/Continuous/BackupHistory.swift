@@ -40,7 +40,9 @@ package struct BackupHistory: Sendable {
         var manifests: [BackupManifest] = []
         for name in try storage.folder("full").names().reversed() where UInt64(name) != nil {
             let folder = storage.folder("full").folder(name)
-            guard let manifest = try Failure.unlessDamaged({ try BackupManifest.unchecked(in: folder) }) else { continue }
+            guard let manifest = try Failure.unlessDamaged({ try BackupManifest.unchecked(in: folder) }) else {
+                continue
+            }
             manifests.append(manifest)
             if manifest.cluster == header?.cluster { break }
         }

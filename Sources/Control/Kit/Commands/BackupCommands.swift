@@ -160,7 +160,10 @@ struct BackupCreate: AsyncParsableCommand {
         do { try SettingsArchive(folder: folder).write(to: storage, key: key) } catch { failure = error }
         // Nodes of earlier releases refuse the report.
         try? await connection.withCluster {
-            try await BackupClient($0).reportSettings(in: BackupOptions.name(of: folder), error: failure.map { "\($0)" })
+            try await BackupClient($0).reportSettings(
+                in: BackupOptions.name(of: folder),
+                error: failure.map { "\($0)" }
+            )
         }
         guard let failure else { return }
         printError("The data is backed up, but the settings are not.")
@@ -244,6 +247,12 @@ struct BackupRestore: AsyncParsableCommand {
         summary.applications = await RestoredApplications.read(connection)
         try summary.write("Restored", connection.output)
         if connection.output == .table { summary.applications?.report() }
+        printError(
+            """
+            Erasures after \(summary.time) are undone. Search an admin's mail for "were erased", run galactl user erase \
+            for each id, and ask organizations to delete contacts again.
+            """
+        )
         printError("Once the old cluster is off for good, run: galactl config set effects run")
         printError("Start a backup of the new cluster: see galactl backup status.")
     }

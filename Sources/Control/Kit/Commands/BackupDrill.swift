@@ -67,7 +67,9 @@ struct BackupDrill: AsyncParsableCommand {
     }
 
     private func withClient<Value>(_ body: (BackupClient) async throws -> Value) async throws -> Value {
-        try await connection.withCluster(defaultTimeout: BackupCommands.defaultTimeout) { try await body(BackupClient($0)) }
+        try await connection.withCluster(defaultTimeout: BackupCommands.defaultTimeout) {
+            try await body(BackupClient($0))
+        }
     }
 
     /// The folder may be on the disk of a live node.

@@ -108,6 +108,7 @@ extension PartitionCommands {
               3. galactl verify --last-passing    finds half committed transactions, and the last moment without any
               4. galactl ledger reconcile         finds card payments that were lost
               5. galactl config set effects run
+            Before step 5, repeat the latest erasures: search an admin's mail for "were erased".
             If step 3 cannot read all keys, restore a backup. It does not know applications' rules: have their owners
             check their data. Namespaces grant no lease or lock until their longest one has passed, so Patroni has no
             primary meanwhile. See galactl namespace list, and galactl namespace resume.

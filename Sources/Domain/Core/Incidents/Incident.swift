@@ -48,7 +48,7 @@ package struct Incident: Record, Hashable {
     package fileprivate(set) var until: Instant
     /// The time by which the operator must act. It replaces the kind's lifetime.
     package let deadline: Instant?
-    fileprivate var notifiedAt: Instant?
+    package fileprivate(set) var notifiedAt: Instant?
     package var unknownFields = UnknownFields()
 
     /// - Parameter detail: A sentence without personal data.

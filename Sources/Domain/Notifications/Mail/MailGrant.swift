@@ -37,6 +37,8 @@ package struct MailGrant: Record {
             let now = database.estimatedNow.instant
             if let end = grant.leasedUntil, now < end, grant.holder != holder { return nil }
             (grant.holder, grant.leasedUntil) = (holder, now.advanced(by: leaseTime))
+            // The mail about a full disk needs a token too.
+            txn.allowDiskReserve()
             txn.put(grant, at: keys.appending(id))
             return grant
         }.value
@@ -48,6 +50,7 @@ package struct MailGrant: Record {
             guard var grant = try await txn.record(Self.self, at: Self.keys.appending(id))?.record else { return }
             if let successor, grant.sealedToken == sealedToken { grant.sealedToken = successor }
             if grant.holder == holder { (grant.holder, grant.leasedUntil) = (nil, nil) }
+            txn.allowDiskReserve()
             txn.put(grant, at: Self.keys.appending(id))
         }
     }

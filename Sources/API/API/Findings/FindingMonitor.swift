@@ -1,0 +1,160 @@
+internal import APIKit
+internal import Domain
+internal import KVStore
+internal import Logging
+internal import ServiceLifecycle
+
+/// Runs the checks of `galactl doctor` on each node, and turns lasting problems into incidents.
+///
+///     problem ─ grace period ─▶ stored incident ─▶ the mail queue, and the first node's request to the webhook
+///                                      └─ the store cannot write ─▶ this node sends both itself
+///
+/// It is silent while effects are held, or while it has never been able to read whether they are.
+actor FindingMonitor: Service {
+    private static let roundsPerGracePeriod = 5
+    /// One commit may fail because of an election.
+    private static let toleratedFailures = 1
+
+    private struct Problem {
+        let rule: CheckCatalog.Rule
+        let incident: Incident
+
+        var kind: Incident.Kind { rule.kind(incident.severity) }
+    }
+
+    private struct Progress {
+        var problem: Problem
+        /// The rounds since it was first seen. They are counted, because cluster time stops without a majority.
+        var rounds = 0
+        var storedAt: Instant?
+        var failures = 0
+    }
+
+    private let platform: Platform
+    private let gracePeriod: Duration
+    private let logger: Logger
+    private let find: @Sendable () async -> Findings
+    private let sender: IncidentSender
+    /// By the incident's key.
+    private var problems: [[UInt8]: Progress] = [:]
+    private var hasReadIncidents = false
+    private var holdsEffects = true
+
+    init(
+        _ platform: Platform,
+        gracePeriod: Duration,
+        webhook: String?,
+        logger: Logger,
+        find: @escaping @Sendable () async -> Findings
+    ) {
+        self.platform = platform
+        self.gracePeriod = gracePeriod
+        self.logger = logger
+        self.find = find
+        sender = IncidentSender(platform, webhook: webhook, logger: logger)
+    }
+
+    func run() async throws {
+        let interval = gracePeriod / Self.roundsPerGracePeriod
+        await cancelWhenGracefulShutdown {
+            while (try? await Task.sleep(for: interval)) != nil { await self.round() }
+        }
+    }
+
+    /// Calls must not overlap.
+    func round() async {
+        guard platform.services.database.level >= .incidents else { return }
+        let findings = await find()
+        let stored = findings.isComplete ? try? await readStore(on: findings.node) : nil
+        let found = problems(in: findings)
+        for (key, progress) in problems where found[key] == nil {
+            if progress.storedAt != nil {
+                guard stored != nil, await resolve(progress.problem) else { continue }
+            }
+            problems[key] = nil
+        }
+        for (key, problem) in found {
+            var progress = problems[key] ?? Progress(problem: problem)
+            progress.problem = problem
+            if progress.rounds >= Self.roundsPerGracePeriod, !holdsEffects { await report(&progress, findings) }
+            progress.rounds += 1
+            problems[key] = progress
+        }
+        if let stored, findings.isFirstNode, !holdsEffects { await sender.post(stored: stored) }
+    }
+
+    private func problems(in findings: Findings) -> [[UInt8]: Problem] {
+        let (own, now) = ("node \(findings.node)", platform.services.now)
+        var found: [[UInt8]: Problem] = [:]
+        for check in findings.checks {
+            guard let rule = CheckCatalog.rule(for: check) else { continue }
+            let subject = check.subject ?? (rule.scope == .node ? own : "cluster")
+            guard rule.scope == .cluster || subject == own else { continue }
+            let incident = Incident(
+                rule.kind(check.status == .failed ? .failure : .warning),
+                subject: "\(subject): \(check.status.rawValue)",
+                "The check \(check.name) on \(own) reports: \(check.detail)",
+                at: now
+            )
+            if found[incident.key.bytes] == nil { found[incident.key.bytes] = Problem(rule: rule, incident: incident) }
+        }
+        return found
+    }
+
+    /// Reads all that a report needs once the store has failed, and returns the stored incidents.
+    private func readStore(on node: UInt64) async throws -> [Incident] {
+        holdsEffects = try await platform.backupMonitor.holdsEffects()
+        try await sender.readRecipients()
+        let snapshot = try await platform.services.database.snapshot()
+        let incidents = try await snapshot.allRecords(Incident.self, under: Incident.keys).map(\.record)
+        if !hasReadIncidents { adopt(incidents.filter { $0.isOpen(at: platform.services.now) }, on: node) }
+        hasReadIncidents = true
+        return incidents
+    }
+
+    /// Takes over the incidents from before this node's start, which is often their repair.
+    private func adopt(_ incidents: [Incident], on node: UInt64) {
+        for incident in incidents {
+            guard let rule = CheckCatalog.rules.first(where: { $0.name == incident.name }),
+                rule.scope == .cluster || incident.subject.hasPrefix("node \(node):")
+            else { continue }
+            let problem = Problem(rule: rule, incident: incident)
+            problems[incident.key.bytes] = Progress(problem: problem, storedAt: incident.since)
+        }
+    }
+
+    private func report(_ progress: inout Progress, _ findings: Findings) async {
+        let incident = progress.problem.incident
+        if let time = progress.storedAt, incident.since < time.advanced(by: CheckCatalog.incidentLifetime / 4) {
+            return
+        }
+        if progress.storedAt == nil, progress.failures == 0 { logger.log(incident) }
+        // While a partition is unavailable, a stored incident's mail could wait for it.
+        if findings.isComplete,
+            (try? await platform.services.database.transact({ try await $0.raise(incident) })) != nil
+        {
+            progress.storedAt = incident.since
+            return
+        }
+        progress.failures += 1
+        guard progress.storedAt == nil, progress.failures > Self.toleratedFailures,
+            progress.problem.rule.scope == .node || findings.isFirstNode
+        else { return }
+        await sender.send(unstored: incident)
+    }
+
+    private func resolve(_ problem: Problem) async -> Bool {
+        let (kind, subject) = (problem.kind, problem.incident.subject)
+        return (try? await platform.services.database.transact { try await $0.resolve(kind, subject: subject) }) != nil
+    }
+}
+
+extension Logger {
+    func log(_ incident: Incident) {
+        log(
+            level: incident.severity == .failure ? .error : .warning,
+            "\(incident.title); see galactl doctor",
+            metadata: ["incident": "\(incident.name)", "reason": "\(incident.detail)"]
+        )
+    }
+}

@@ -1,0 +1,90 @@
+package import DomainCore
+
+/// Declares for each check of `galactl doctor` whether a lasting problem is an incident.
+package enum CheckCatalog {
+    /// The incident of one or more checks.
+    package struct Rule: Sendable {
+        package enum Scope: Sendable {
+            /// Each node reports its own problem.
+            case node
+            /// All nodes see the same problem.
+            case cluster
+        }
+
+        package let name: String
+        package let title: String
+        package let checks: [String]
+        package let scope: Scope
+        /// Whether a warning is an incident too. A later failure is then a new one.
+        package var includesWarnings = false
+
+        package func kind(_ severity: Incident.Severity) -> Incident.Kind {
+            let remedy = "Ask the operator to remove the cause, and to check the result with galactl doctor."
+            return Incident.Kind(name, severity, title: title, remedy: remedy, lifetime: incidentLifetime)
+        }
+    }
+
+    /// An incident ends by itself if no node confirms it for this long.
+    package static let incidentLifetime = Duration.seconds(3_600)
+
+    package static let rules = [
+        Rule(
+            name: "certificates",
+            title: "A certificate must be replaced",
+            checks: [
+                "node-certificate", "node-authority", "http-certificate", "client-authority", "mail-authority",
+                "certificate-files",
+            ],
+            scope: .node,
+            includesWarnings: true
+        ),
+        Rule("disk-space", "A disk is running out of space", .node, includesWarnings: true),
+        Rule("tables", "A disk is damaged", .node),
+        Rule(
+            name: "readiness",
+            title: "A node cannot serve requests",
+            checks: ["ready-store", "ready-replicas", "ready-routing"],
+            scope: .node
+        ),
+        Rule("mode", "A node refuses card payments", .node),
+        Rule("site", "A node would not start again", .node),
+        Rule("peers", "A node cannot be reached", .cluster),
+        Rule("leaders", "The cluster is unavailable", .cluster),
+        Rule("verification", "The data did not pass verification", .cluster),
+        Rule("replicas", "The copies of the data differ", .cluster),
+        Rule("clock", "The clocks need attention", .cluster),
+        Rule("backfill", "An upgrade cannot finish", .cluster, includesWarnings: true),
+        Rule("reconciliation", "Reconciliation with the payment gateway fails", .cluster),
+        Rule("namespace-quota", "A namespace is nearly full", .cluster, includesWarnings: true),
+        Rule("mail", "Mail is not being delivered", .cluster),
+        Rule("jobs", "Background work was given up", .cluster),
+    ]
+
+    /// Checks whose problems become incidents where they occur, or through another check.
+    package static let reportedElsewhere = [
+        "backup", "continuous-backup", "gateway-key", "ready-disk", "ready-partitions", "ready-configuration",
+        "ready-site", "namespaces",
+    ]
+
+    /// Checks of the operator's choices, and of procedures that the operator has begun.
+    package static let advice = [
+        "client-addresses", "common-passwords", "feature-level", "incidents", "listing", "metrics", "namespace-waiting",
+        "pooling", "ready-membership", "ready-restore", "second-factor", "site-owner", "test-money", "time-zones",
+        "keys-after-reset", "operator-login", "staff-logins",
+    ]
+
+    /// Returns nil unless the result is an incident if it lasts.
+    package static func rule(for check: SetupCheck) -> Rule? {
+        guard check.status != .ok, let rule = rules.first(where: { $0.checks.contains(check.name) }) else { return nil }
+        return check.status == .failed || rule.includesWarnings ? rule : nil
+    }
+}
+
+extension CheckCatalog.Rule {
+    fileprivate init(_ check: String, _ title: String, _ scope: Scope, includesWarnings: Bool = false) {
+        self.init(name: check, title: title, checks: [check], scope: scope, includesWarnings: includesWarnings)
+    }
+}
+
+/// A route group whose checks call a provider, and therefore run only on request.
+package protocol ProbesProvider {}

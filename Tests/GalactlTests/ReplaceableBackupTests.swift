@@ -1,0 +1,153 @@
+import ArgumentParser
+import Domain
+import Foundation
+import Synchronization
+import TestAssertions
+import Testing
+
+@testable import GalactlBackup
+@testable import GalactlKit
+
+/// A backup is verified only if it can replace the machine, and nothing but damage is called damage.
+@Suite struct ReplaceableBackupTests {
+    /// A folder under another path, which refuses reads while a file exists.
+    private struct Remote: BackupStorage {
+        let inner: any BackupStorage
+        let location: String
+        var capFile = ""
+
+        func write(_ bytes: [UInt8], to name: String) throws(Failure) { try inner.write(bytes, to: name) }
+        func remove(_ name: String) throws(Failure) { try inner.remove(name) }
+        func names() throws(Failure) -> [String] { try inner.names() }
+
+        func folder(_ name: String) -> any BackupStorage {
+            Self(inner: inner.folder(name), location: path(of: name), capFile: capFile)
+        }
+
+        func read(_ name: String, limit: Int) throws(Failure) -> [UInt8]? {
+            if FileManager.default.fileExists(atPath: capFile) { throw .unreadable("status 403: cap exceeded") }
+            return try inner.read(name, limit: limit)
+        }
+    }
+
+    private let fixture: FollowerFixture
+    private var root: FolderStorage { FolderStorage(fixture.root) }
+
+    init() throws {
+        fixture = try FollowerFixture(isEncrypted: true, writes: 10)
+        try fixture.changeSettings(to: "first")
+    }
+
+    /// Takes enough checkpoints to notice a change and to report it, and returns the last.
+    @discardableResult
+    private func settle(_ follower: BackupFollower, after seconds: Int = 60) async throws -> UInt64 {
+        fixture.cluster.advance(seconds: seconds)
+        try await fixture.step(follower, writes: 1)
+        return try await fixture.step(follower, writes: 1)
+    }
+
+    private func isUnverified(naming words: String) throws -> Bool {
+        try fixture.health().state == .unverified && fixture.health().detail.contains(words)
+    }
+
+    @Test func oversizedSettingsAreReportedWhileTheDataGoesOn() async throws {
+        let (running, restarted) = (fixture.follower(), fixture.follower())
+        try await settle(running)
+        try root.folder("settings").write([UInt8](repeating: 0, count: 9 << 20), to: "core")
+        try fixture.changeSettings(to: "second")
+        for follower in [running, restarted] {
+            let last = try await settle(follower)
+            expect(try isUnverified(naming: "move core") && fixture.reaches(last, fixture.restore()))
+        }
+        for follower in [running, restarted, running] { try await settle(follower, after: 35) }
+        expect(try await fixture.record().follower == restarted.id)
+        try root.folder("settings").remove("core")
+        try await settle(restarted)
+        expect(try fixture.health().state == .verified && fixture.restoreSettings() == "second")
+    }
+
+    @Test(arguments: [nil, 10, 64])
+    func aRemovedCutOrReplacedKeyFileIsReported(digits: Int?) async throws {
+        let follower = fixture.follower()
+        try await settle(follower)
+        let original = try root.read("key", limit: 100) ?? []
+        try root.remove("key")
+        if let digits { try root.write([UInt8](repeating: UInt8(ascii: "a"), count: digits), to: "key") }
+        try await settle(follower)
+        expect(try isUnverified(naming: "no longer holds"))
+        try root.write(original, to: "key")
+        let last = try await settle(follower)
+        expect(try fixture.health().state == .verified && fixture.reaches(last, fixture.restore()))
+    }
+
+    @Test func verifyNamesACutFileOfSettings() async throws {
+        try await settle(fixture.follower())
+        let verify = try BackupVerify.parse(fixture.arguments)
+        try verify.point.checkSettings(verify.backup)
+        let path = try fixture.paths(in: fixture.history().settingsFolder)[0]
+        try fixture.cut(path)
+        let failure = #expect(throws: Failure.self) { try verify.run() }
+        expect(failure?.description.contains(path) == true)
+    }
+
+    @Test func aRefusedReadIsNoDamage() async throws {
+        let folder = fixture.destination
+        let follower = fixture.follower(
+            to: Remote(inner: folder, location: folder.location, capFile: root.path(of: "cap"))
+        )
+        try await settle(follower)
+        try root.write([], to: "cap")
+        let last = try await settle(follower, after: 6 * 3_600)
+        expect(try isUnverified(naming: "403") && fixture.reaches(last, fixture.restore()))
+        try root.remove("cap")
+        try await settle(follower, after: 600)
+        expect(try fixture.health().state == .verified && fixture.history().fulls().count == 1)
+        expect(fixture.cluster.state.withLock { $0.damage.isEmpty })
+    }
+
+    @Test func aReportedDrillTakesTheClustersOwnHistory() async throws {
+        try await settle(fixture.follower())
+        let other = FollowedModel()
+        other.write(10)
+        other.advance(seconds: 3_600)
+        try await fixture.step(fixture.follower(of: other))
+        let (drill, own) = (try BackupDrill.parse(fixture.arguments), try fixture.history())
+        expect(try drill.point.choose(in: fixture.destination, prefersNewest: true)?.0.id != own.id)
+        expect(drill.ownHistory(fixture.cluster.status()) == own.id)
+        try FileManager.default.removeItem(atPath: own.storage.location)
+        expect(drill.ownHistory(fixture.cluster.status()) == own.id)
+    }
+
+    @Test(arguments: [false, true])
+    func aCopyUnderTheSamePathBecomesASecondDestination(isStale: Bool) async throws {
+        let original = fixture.follower()
+        try await settle(original)
+        let path = fixture.destination.location
+        try FileManager.default.copyItem(atPath: path, toPath: root.path(of: "copy"))
+        if isStale { try await settle(original) }
+        let second = fixture.follower(to: Remote(inner: root.folder("copy"), location: path), host: "other")
+        for _ in 0..<3 {
+            for follower in [second, original] { try await settle(follower, after: 10) }
+        }
+        let state = fixture.cluster.state.withLock { $0 }
+        expect(state.records.count == 2 && state.records.values.allSatisfy { $0.verified != nil })
+        expect(state.damage.isEmpty && !state.isHeld)
+    }
+
+    @Test func twoMachinesWithOneSharedFolderHaveOneHistory() async throws {
+        let (first, second) = (fixture.follower(), fixture.follower(host: "other"))
+        for _ in 0..<3 {
+            for follower in [first, second] { try await settle(follower, after: 20) }
+        }
+        expect(try fixture.histories().count == 1)
+    }
+
+    @Test func aNightlyBaseGetsAWarning() {
+        expect(BackupCreate.warning(aboutBase: "/var/backups/gala/2026-11-21T030000Z/") != nil)
+        expect(BackupCreate.warning(aboutBase: "/var/backups/gala/monday") == nil)
+    }
+
+    @Test func anObjectStoreIsReadBackDaily() throws {
+        expect(try ["s3://backups/gala", "/mnt/nas"].map { try BackupFollow.parse([$0]).verifyHours } == [24, 6])
+    }
+}
