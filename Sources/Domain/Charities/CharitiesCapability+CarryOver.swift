@@ -17,6 +17,6 @@ extension CharitiesCapability: CarryOverProvider {
         "activity", "organizer-digests", "statement-mailings", "statement-recipients", "year-end-donors", "year-ends",
         "closed-months", "book-counters", "bookings", "deposits", "receipt-register", "receipt-series",
         "private-receipts", "booking-sums", "ledger-checkpoints", "ledger-segments", "gift-aid-schedules",
-        "gift-aid-exclusions", "setup-link", "former-logos", "ticket-invoices",
+        "gift-aid-exclusions", "setup-link", "former-logos", "ticket-invoices", "document-corrections",
     ]
 }

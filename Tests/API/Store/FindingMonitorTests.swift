@@ -26,7 +26,11 @@ import Testing
             let outside = Site.RecordingTransport()
             let server = try await TestServer(hasMail: true, outside: outside)
             try await server.test { client async throws in
-                let path = "/v1/users/\(try await client.user("adam").id)"
+                let id = try await client.user("adam").id
+                let admin = try #require(UserID(id))
+                // An unconfirmed address gets only ten mails a day.
+                try await server.users.accounts.confirm(server.users.accounts.user(admin).record.address, of: admin)
+                let path = "/v1/users/\(admin)"
                 let tag = try #require(try await client.send(.get, path).headers[.eTag])
                 _ = try await client.send(.put, path + "/roles", [.ifMatch: tag], body: #"{"roles": ["admin"]}"#)
                 let scene = Scene(server: server, outside: outside)
