@@ -15,8 +15,10 @@ extension OfflinePayments {
     ) async throws -> RecordedPayment {
         guard txn.level >= .paymentMovements else { throw DomainError.upgradeNotFinished }
         guard !old.payment.isVoid, !payment.isVoid, payment.refunds.isEmpty else {
-            throw PaymentChange.conflict("Only a received payment without refunds can move to or from an order. "
- + "Take back its bounce and refunds, move it, and record them again.")
+            throw PaymentChange.conflict(
+                "Only a received payment without refunds can move to or from an order. "
+                    + "Take back its bounce and refunds, move it, and record them again."
+            )
         }
         var removed = old.payment
         (removed.status, removed.refunds) = (.removed, [])

@@ -63,7 +63,9 @@ package struct RecordedPayment: Sendable {
     }
 
     /// A void below feature level 6 took a gift's refunds out of the books. Any correction books them again.
-    var lacksRefundsInBooks: Bool { gift?.payment.status == .removed && payment.bouncedOn != nil && payment.refunded > 0 }
+    var lacksRefundsInBooks: Bool {
+        gift?.payment.status == .removed && payment.bouncedOn != nil && payment.refunded > 0
+    }
 
     /// The movements that are in the books. See ``OfflineGift/historyBefore``.
     var bookedMovements: [Movement] {

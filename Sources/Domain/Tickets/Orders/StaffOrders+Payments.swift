@@ -95,10 +95,10 @@ extension StaffOrders {
         try await save(sale, replacing: nil, in: txn)
         try await txn.save(order, replacing: old)
         if old.isUnpaid, !order.isUnpaid {
- try order.announcePayment(by: user, at: services.now, in: txn)
- } else if !order.isUnpaid {
- try order.scheduleReceipt(at: services.now, in: txn)
-}
+            try order.announcePayment(by: user, at: services.now, in: txn)
+        } else if !order.isUnpaid {
+            try order.scheduleReceipt(at: services.now, in: txn)
+        }
         return sale
     }
 
