@@ -20,6 +20,6 @@ extension AccountsCapability: CarryOverProvider {
 
     package static let droppedTables = [
         "sessions", "revocations", "address-listings", "former-addresses", "user-allowances", "password-resets",
-        "password-resets-of-users", "address-allowances", "storage-charges", "storage-usage",
+        "password-resets-of-users", "address-allowances", "storage-charges", "storage-usage", "security-log",
     ]
 }
