@@ -1,6 +1,7 @@
 """Issues receipts under each country profile, and reads them with poppler. `--pictures` saves them for a look."""
 
 import math
+import re
 import struct
 import subprocess
 import zlib
@@ -160,3 +161,36 @@ def test_tax_facts_are_entered_on_the_pages(cluster, browser, options):
         owner.activate(owner.page.locator("[data-sum=button]"))
     gifts = [("donation", "valid", True), ("offline-gift", "replaced", False), ("offline-gift", "valid", True)]
     wait_for(lambda: receipts() == [*gifts, ("tickets", "valid", False)], "the receipts")
+
+
+def test_a_posted_letter_is_corrected_on_the_pages(cluster, browser, read, options):
+    charity = Charity(cluster, "US", tag="2")
+    sign(charity, 7)
+    gifts = [charity.record_cheque(30000)["id"] for _ in range(12)]
+    year_end, query = charity.api + "/year-end", f"?year={RECENTLY.year}"
+
+    def state():
+        return charity.owner.must("GET", year_end + query)
+
+    def corrections():
+        return charity.owner.must("GET", charity.api + "/document-corrections")["items"]
+
+    for task in ("issue", "confirm-post"):
+        charity.post(year_end, {"year": RECENTLY.year, "task": task, "revision": state()["revision"]})
+        wait_for(lambda: state()["status"] == "finished", "the task " + task)
+    text, _ = read("US-letter", download(charity.owner, f"{year_end}/letters{query}"))
+    assert "Dear Grace Hopper," in text and "R-000012" in text
+
+    charity.post(f"{charity.api}/offline-payments/{gifts[0]}/bounce", {"date": str(RECENTLY)})
+    wait_for(lambda: len(corrections()) == 2, "the receipt and the statement are listed")
+    with browser.visitor(width=390) as owner:
+        owner.sign_in(charity.owner.name)
+        owner.go(f"/dashboards/{charity.id}")
+        owner.follow("Send corrections")
+        owner.sees("Grace Hopper", "2 Hill Road", "its replacement R-000014")
+        if options.pictures:
+            owner.page.screenshot(path=options.pictures / "corrections.png", full_page=True)
+        for each in corrections():
+            owner.press(re.compile("^Mark as posted.*" + each["number"]))
+        owner.sees("Nothing is waiting")
+    cluster.run("galactl verify")
