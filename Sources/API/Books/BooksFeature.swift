@@ -5,7 +5,8 @@ package enum BooksFeature: PageFeature {
     package static let pageGroups: [any PageGroup.Type] = [
         BookPages.self, BookPayoutPages.self, DepositPages.self, ClerkPages.self, CommitmentPages.self,
         OwnCommitmentPages.self, PDFPages.self, ContactPages.self, DonorListPages.self, DonorRecordPages.self,
-        GiftImportPages.self, OfflineGiftPages.self, OfflinePaymentPages.self, OrganizerMessagePages.self,
+        GiftImportPages.self, LineDecisionPages.self, OfflineGiftPages.self, OfflinePaymentPages.self,
+        OrganizerMessagePages.self,
         DeclarationPages.self,
         GiftAidClaimPages.self, GiftAidExclusionPages.self, OwnDeclarationPages.self, ReceiptPages.self,
         DocumentCorrectionPages.self,

@@ -3,14 +3,6 @@ package import DomainDonors
 package import DomainTickets
 package import KVStore
 
-extension CharitiesCapability: DepositProvider {
-    package static func deposits(of organization: OrganizationID, in snapshot: Snapshot) async throws -> [BankDeposit] {
-        let all = snapshot.all(Deposit.self, under: BookKeys.deposits(of: organization))
-        return try await all.collect(limit: 1_000).items.map(\.record).filter { !$0.isCancelled }
-            .map { ($0.id.rawValue, $0.date, $0.total) }
-    }
-}
-
 extension CharitiesCapability: SaleObserver {
     package static func offlineSaleChanged(
         _ sale: OfflineSale,

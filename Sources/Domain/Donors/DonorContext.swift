@@ -3,6 +3,7 @@ internal import DomainConfiguration
 internal import DomainCore
 internal import DomainEvents
 internal import DomainNotifications
+internal import DomainTickets
 internal import KVStore
 
 /// The dependencies and permission checks that the capability's services share.
@@ -12,6 +13,7 @@ final class DonorContext: Sendable {
     let secrets: any SecretMaker
     let settings: ClusterSettings
     let notifications: NotificationSettings
+    let orders: StaffOrders
     let bookObservers: [any DonorBookObserver.Type]
 
     init(
@@ -20,6 +22,7 @@ final class DonorContext: Sendable {
         secrets: any SecretMaker,
         settings: ClusterSettings,
         notifications: NotificationSettings,
+        orders: StaffOrders,
         bookObservers: [any DonorBookObserver.Type]
     ) {
         self.services = services
@@ -27,6 +30,7 @@ final class DonorContext: Sendable {
         self.secrets = secrets
         self.settings = settings
         self.notifications = notifications
+        self.orders = orders
         self.bookObservers = bookObservers
     }
 

@@ -1,4 +1,4 @@
-internal import DomainCore
+package import DomainCore
 
 /// Each key is in the bucket of the organization, user or import that it begins with.
 enum DonorKeys {
@@ -131,5 +131,5 @@ struct DonorReference: Record {
 }
 
 extension Instant {
-    var utcDay: CalendarDate { CalendarDate(daysSince1970: Int(milliseconds / 86_400_000)) }
+    package var utcDay: CalendarDate { CalendarDate(daysSince1970: Int(milliseconds / 86_400_000)) }
 }

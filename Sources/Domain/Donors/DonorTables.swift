@@ -18,6 +18,8 @@ extension DonorsCapability {
         OfflineGift.table,
         GiftImport.table,
         ImportLinks.table,
+        LineDecision.table,
+        KnownLayout.table,
         DonorRecord.table,
         MovedGift.table,
         IndexedDonation.table,

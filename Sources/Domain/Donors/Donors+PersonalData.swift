@@ -27,6 +27,7 @@ extension DonorsCapability: PersonalDataProvider {
         },
         // First, so that a running import creates no more contacts.
         .each("gift-imports", under: { DonorKeys.imports(of: .personal($0)) }, deleteImport),
+        .each("line-decisions", under: { DecisionKeys.all(of: .personal($0)) }, deleteDecision),
         .delete(under: { DonorKeys.rows(.importIndexes, of: .personal($0)) }),
         .each("offline-gift-texts", under: offlineGifts(of:)) { (stored: Stored<OfflineGift>, context) in
             var gift = stored.record
@@ -92,6 +93,14 @@ extension DonorsCapability: PersonalDataProvider {
             txn.delete(DonorKeys.contact(contact.id, of: organization))
             txn.delete(DonorKeys.identity(identity, of: organization))
         }
+    }
+
+    /// A decision has an index entry for each import that contains it, so each has its own commit.
+    @Sendable private static func deleteDecision(
+        _ stored: Stored<LineDecision>,
+        _ context: inout ErasureContext
+    ) async throws {
+        _ = try await context.registry.services.database.transact { try await $0.remove(stored.record) }
     }
 
     /// A file has more parts than a page of an erasure allows for, so each import has its own commit.

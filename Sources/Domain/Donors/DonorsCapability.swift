@@ -4,6 +4,7 @@ package import DomainCore
 internal import DomainEvents
 package import DomainNotifications
 internal import DomainRecurringGifts
+internal import DomainTickets
 internal import KVStore
 
 /// An organization's lists of gifts and donors, its offline gifts and their import, and its messages.
@@ -15,6 +16,7 @@ package enum DonorsCapability: NotificationProvider, SettingsProvider {
             secrets: registry[(any SecretMaker).self],
             settings: registry[ClusterSettings.self],
             notifications: registry[NotificationSettings.self],
+            orders: registry[StaffOrders.self],
             bookObservers: registry.capabilities.compactMap { $0 as? any DonorBookObserver.Type }
         )
         let (imports, messages) = (GiftImports(context: context), OrganizerMessages(context: context))

@@ -135,13 +135,14 @@ def test_a_treasurer_follows_the_example_of_the_guide_to_imports(scene):
         tess.press("Use these causes")
         tess.sees("Probably known as: Tom Shaw")
         scene.inspect(tess, "gift-import-rows")
-        tess.tick("It is in the books already")
-        tess.press("Use these answers")
-        scene.inspect(tess, "gift-import-confirm")
         tess.tick("No. Issue their receipts")
-        tess.press("Import 3 gifts")
+        tess.press("Confirm and import")
         tess.page.get_by_role("heading", name="The import is done").wait_for()
         assert (offline(scene, winter), offline(scene, roof)) == (5_000, 15_000), "the gifts are not in their funds"
+        tess.page.get_by_role("link", name="Change a decision").click()
+        tess.page.get_by_text("Already recorded as a gift").click()
+        scene.inspect(tess, "line-decisions")
+        tess.page.get_by_role("link", name="Back to the import").click()
 
         tess.page.get_by_text("Undo this import").click()
         tess.press("Undo the import")

@@ -122,6 +122,8 @@ struct DepositPages: OrganizerPageGroup {
     private struct DepositView: Sendable {
         let deposit: DepositRow
         let gifts: [GiftRow]
+        /// The imported lines that have booked this deposit's money as a gift.
+        let duplicates: [DecidedLineView]
     }
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
@@ -138,7 +140,9 @@ struct DepositPages: OrganizerPageGroup {
             row.returned = item.returnedOn?.bookDay
             return row
         }
-        let view = DepositView(deposit: DepositRow(deposit), gifts: rows)
+        let lines = try await platform.giftImports.likelyDuplicates(of: deposit.organization, for: call.user())
+            .filter { line in line.alternatives.contains { $0.id.id == deposit.id.rawValue } }
+        let view = DepositView(deposit: DepositRow(deposit), gifts: rows, duplicates: lines.map { DecidedLineView($0) })
         return .page("books-deposit", view, title: "Deposit of " + deposit.date.bookDay)
     }
 

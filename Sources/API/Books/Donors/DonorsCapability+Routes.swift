@@ -25,6 +25,7 @@ extension OfflineGift.Method: NamedCase {}
 extension ReceivedGift.Source: NamedCase {}
 extension OrganizerMessage.Audience: NamedCase {}
 extension ImportAnswer: NamedCase {}
+extension LineDecision.Kind: NamedCase {}
 extension ImportLine.Selection: NamedCase {}
 extension LegacyEncoding: NamedCase {}
 extension ImportDate.Order: NamedCase {}

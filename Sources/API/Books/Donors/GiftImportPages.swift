@@ -44,6 +44,7 @@ struct GiftImportPages: PageGroup {
 
         let causes: [DonorsOption]
         let imports: [Row]
+        let duplicates: [DecidedLineView]
         let more: String?
     }
 
@@ -61,7 +62,13 @@ struct GiftImportPages: PageGroup {
             )
         }
         let causes = visit.causeOptions(chosen: form.text("event"))
-        let view = ListView(causes: causes, imports: rows, more: call.next(page))
+        let duplicates = try await imports.likelyDuplicates(of: visit.organization, for: visit.user)
+        let view = ListView(
+            causes: causes,
+            imports: rows,
+            duplicates: duplicates.map { DecidedLineView($0) },
+            more: call.next(page)
+        )
         return .page("gift-imports", view, title: "Import earlier gifts", form: form)
     }
 
@@ -127,8 +134,7 @@ struct GiftImportPages: PageGroup {
     private func complete(_ plan: inout GiftImportView.Plan, of upload: GiftImport, for user: UserID) async throws {
         if !plan.openTexts.isEmpty {
             let open = try await imports.lines(of: upload.id, .open, PageRequest(limit: 50), for: user)
-            plan.openLines = open.items.map { .init($0, of: upload) }
-            plan.askedLines = plan.openLines.map(\.line).joined(separator: " ")
+            plan.show(open, of: upload)
         }
         guard let days = upload.preview.forecast?.days else { return }
         let snapshot = try await platform.services.database.snapshot()
@@ -139,22 +145,16 @@ struct GiftImportPages: PageGroup {
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         let (upload, user) = (try await find(call).record, try call.user())
         let list = "/organizations/\(upload.organization)/imports"
-        let step = call.form.text("step")
+        let step = call.form.isTicked("finish") ? "finish" : call.form.text("step")
         let correction = try call.read { Self.correction(&$0, of: upload) }
         let rows = try Self.cursor(call).map { "?cursor=\($0)" } ?? ""
         let version = Timestamp(call.form.text("version").flatMap { UInt64($0) } ?? 0)
         return try await call.confirming("We are changing the import") {
             try await call.repeating {
                 switch step {
-                case "confirm":
-                    _ = try await imports.confirm(
-                        upload.id,
-                        seen: version,
-                        certifiedElsewhere: ["yes": true, "no": false][call.form.text("certifiedElsewhere") ?? ""],
-                        by: user,
-                        once: nil,
-                        answer: GiftImportSchemas.begun
-                    )
+                case "confirm" where correction.isBank == nil:
+                    try await confirm(upload.id, seen: version, correction, by: user)
+                case "confirm", "finish": try await finish(upload.id, seen: version, correction, by: user)
                 case "undo": _ = try await imports.undo(upload.id, by: user, once: nil, answer: GiftImportSchemas.begun)
                 case "discard": try await imports.discard(upload.id, by: user)
                 default: _ = try await imports.correct(upload.id, correction, by: user)
@@ -162,6 +162,39 @@ struct GiftImportPages: PageGroup {
             }
             return .redirect(step == "discard" ? list : "\(list)/\(upload.id)\(rows)")
         }
+    }
+
+    private func confirm(
+        _ id: GiftImportID,
+        seen: Timestamp,
+        _ correction: GiftImports.Correction,
+        by user: UserID
+    ) async throws {
+        _ = try await imports.confirm(
+            id,
+            seen: seen,
+            certifiedElsewhere: correction.certifiedElsewhere,
+            by: user,
+            once: nil,
+            answer: GiftImportSchemas.begun
+        )
+    }
+
+    /// Applies the answers, and confirms the import unless they leave or raise a question.
+    private func finish(
+        _ id: GiftImportID,
+        seen: Timestamp,
+        _ correction: GiftImports.Correction,
+        by user: UserID
+    ) async throws {
+        let shown = try await imports.giftImport(id, for: user)
+        guard shown.record.status == .preview else { return }
+        guard shown.version == seen else { throw DomainError.stale }
+        let answered = try await imports.correct(id, correction, by: user)
+        guard answered.record.preview.questions.isEmpty, answered.record.preview.forecast?.open.isEmpty == true else {
+            return
+        }
+        try await confirm(id, seen: answered.version, correction, by: user)
     }
 
     /// The cursor of the rows that are shown.
@@ -176,8 +209,20 @@ struct GiftImportPages: PageGroup {
     ) {
         for line in (form.text("asked") ?? "").split(separator: " ").compactMap({ UInt32($0) }) {
             let answer = form.optional("answer-\(line)", "Line \(line)", .choice(ImportAnswer.self))
-            if let answer { correction.answers.append((Int(line), answer)) }
+            if let name = form.optional(
+                "donor-\(line)",
+                "Donor of line \(line)",
+                .text(1...ContactDetails.nameCharacters)
+            ) {
+                correction.donors.append((Int(line), DonorChoice(id: nil, name: name)))
+            } else if let answer {
+                correction.answers.append((Int(line), answer))
+            }
         }
+        let flags = ["yes": true, "no": false]
+        correction.isBank = flags[form.text("bank") ?? ""]
+        correction.certifiedElsewhere = flags[form.text("certifiedElsewhere") ?? ""]
+        correction.acceptsProposals = form.isTicked("acceptProposals")
         for doubt in ImportDoubt.ofRows {
             correction.otherAnswers[doubt] = form.optional("all-\(doubt.name)", "Rows", .choice(ImportAnswer.self))
         }

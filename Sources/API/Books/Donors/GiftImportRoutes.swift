@@ -12,8 +12,8 @@ struct GiftImportRoutes: RouteGroup {
         Earlier gifts are imported from a CSV file or a workbook, as offline gifts. Upload the file, check the \
         preview, answer its `questions`, confirm, and poll until `status` is `done`. Refunds are deducted, and rows \
         with errors are left out. A row that an earlier import has booked is skipped or, if it has a transaction \
-        id, updated. `plan` compares the rows with all gifts of the organization, and its `warnings` can be \
-        answered but need not be. No mail is sent. A preview is deleted after a day.
+        id, updated. `plan` compares the rows with all recorded and expected money, and its `warnings` can be \
+        answered but need not be. A line keeps its decision in later files. A preview is deleted after a day.
         """
     static let problems = [hasQuestions, running, changedSince]
 
@@ -40,7 +40,7 @@ struct GiftImportRoutes: RouteGroup {
         imports = platform.giftImports
     }
 
-    var routes: [Route] { ofOrganization + ofOne + steps }
+    var routes: [Route] { ofOrganization + ofOne + steps + decisions }
 
     private var ofOrganization: [Route] {
         [
@@ -147,6 +147,31 @@ struct GiftImportRoutes: RouteGroup {
         ]
     }
 
+    private var decisions: [Route] {
+        [
+            Route(
+                .get(Self.path + "/decisions"),
+                "Lists the decisions about a confirmed import's lines.",
+                details: "Lines that became gifts are listed only for a bank statement.",
+                for: .users(foreign: 404),
+                reply: .page(LineDecisionSchemas.line)
+            ) { call in
+                try await imports.decisions(of: call.id("import"), call.page, for: call.user())
+            },
+            Route(
+                .put(Self.path + "/decisions/{line}"),
+                "Changes the decision about a line, and removes what the earlier one has booked. Idempotent.",
+                for: .users(foreign: 404),
+                body: LineDecisionSchemas.change,
+                reply: .nothing,
+                problems: [Self.running, Self.changedSince]
+            ) { call in
+                let line = Int(clamping: try call.id("line", as: LineNumber.self).rawValue)
+                try await imports.decide(line: line, of: call.id("import"), call.body, by: call.user())
+            },
+        ]
+    }
+
     private var steps: [Route] {
         [
             Route(
@@ -166,7 +191,7 @@ struct GiftImportRoutes: RouteGroup {
             },
             Route(
                 .post(Self.path + "/undo"),
-                "Starts reversing a finished import: its gifts, the contacts that only they needed, its changes. Idempotent.",
+                "Starts reversing a finished import: its gifts, payments and changes, except those in `kept`. Idempotent.",
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(GiftImportSchemas.full, statuses: [202]),
@@ -181,6 +206,12 @@ struct GiftImportRoutes: RouteGroup {
             },
         ]
     }
+}
+
+private struct LineNumber: Identifier {
+    let rawValue: UInt64
+
+    init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
 extension Endpoint {

@@ -41,6 +41,21 @@ package enum GiftImportSchemas {
             .flag,
             "Whether the gifts got tax receipts, or were claimed for Gift Aid, elsewhere."
         )
+        correction.isBank = body.optional(
+            "bank",
+            .flag,
+            "Whether it is a statement of the organization's bank account."
+        )
+        correction.acceptsProposals =
+            body.optional("acceptProposals", .flag, "Answers each open row with its `proposal`.") ?? false
+        correction.donors =
+            body.optional("donors", .list(of: .object(donor), 0...200), "Names the donors of a statement's payers.")
+            ?? []
+    }
+
+    @Sendable private static func donor(_ body: inout Body) -> (line: Int, donor: DonorChoice) {
+        let line = body.required("line", IntegerRule.integer(1...Int64(GiftImport.maxBytes)))
+        return (Int(line), LineDecisionSchemas.donorChoice(&body) ?? DonorChoice(id: nil))
     }
 
     @Sendable private static func answer(_ body: inout Body) -> (line: Int, answer: ImportAnswer) {
@@ -76,7 +91,10 @@ package enum GiftImportSchemas {
         return columns
     }
 
-    static let full = ResponseSchema<GiftImport>("GiftImport", basics + layout + preview + rules + planning)
+    static let full = ResponseSchema<GiftImport>(
+        "GiftImport",
+        basics + layout + preview + rules + planning + LineDecisionSchemas.ofImport
+    )
 
     private static let basics: [ResponseSchema<GiftImport>.Member] = [
         .id("id") { $0.id }, .id("organizationId") { $0.organization }, .id("eventId") { $0.event },
@@ -154,6 +172,7 @@ package enum GiftImportSchemas {
             .integer("replacing") { Int64($0.forecast.replacing) },
             .integer("ownCharges", "The known rows that this site has charged.") { Int64($0.forecast.ownCharges) },
             .integer("refunding", "The known rows that add a refund.") { Int64($0.forecast.refunding) },
+            .integer("payments", "The new rows that may pay an invoice or a promise.") { Int64($0.forecast.payments) },
             .integer("bookable", "The gifts that confirming would add.") { Int64($0.forecast.bookable) },
             .member("sum", .money) { Money($0.forecast.bookableSum, $0.upload.currency) },
             .member("earliestDate", .date, .orNull, "Of the rows that are not known.") { $0.forecast.days?.lowerBound },
@@ -203,21 +222,20 @@ package enum GiftImportSchemas {
         ]
     )
 
-    static let line = ResponseSchema<ImportLine>(
-        "ImportRow",
-        [
-            .integer("line") { Int64($0.line) },
-            .choice("outcome", ImportLine.Outcome.allCases.map(\.rawValue)) { $0.outcome.rawValue },
-            .text("reason", .orNull) { $0.reason }, .text("name", .orNull) { $0.donor?.name },
-            .text("email", .orNull) { $0.donor?.email }, .text("address", .orNull) { $0.donor?.address },
-            .integer("amount", .orNull, "Before refunds; negative if the money went out.") { $0.amount },
-            .integer("refunded") { $0.refunded }, .member("date", .date, .orNull) { $0.date },
-            .member("standing", .choice(ImportStanding.allCases.map(\.rawValue)), .orAbsent) { $0.standing?.rawValue },
-            .member("question", .choice(ImportDoubt.ofRows.map(\.name)), .orAbsent) { $0.doubt?.name },
-            .member("answer", .choice(ImportAnswer.allCases.map(\.name)), .orAbsent) { $0.answer?.name },
-            .member("gift", match, .orAbsent, "The gift that the row resembles or would void.") { $0.gift },
-        ]
-    )
+    static let line = ResponseSchema<ImportLine>("ImportRow", row + LineDecisionSchemas.ofRow)
+
+    private static let row: [ResponseSchema<ImportLine>.Member] = [
+        .integer("line") { Int64($0.line) },
+        .choice("outcome", ImportLine.Outcome.allCases.map(\.rawValue)) { $0.outcome.rawValue },
+        .text("reason", .orNull) { $0.reason }, .text("name", .orNull) { $0.donor?.name },
+        .text("email", .orNull) { $0.donor?.email }, .text("address", .orNull) { $0.donor?.address },
+        .integer("amount", .orNull, "Before refunds; negative if the money went out.") { $0.amount },
+        .integer("refunded") { $0.refunded }, .member("date", .date, .orNull) { $0.date },
+        .member("standing", .choice(ImportStanding.allCases.map(\.rawValue)), .orAbsent) { $0.standing?.rawValue },
+        .member("question", .choice(ImportDoubt.ofRows.map(\.name)), .orAbsent) { $0.doubt?.name },
+        .member("answer", .choice(ImportAnswer.allCases.map(\.name)), .orAbsent) { $0.answer?.name },
+        .member("gift", match, .orAbsent, "The gift that the row resembles or would void.") { $0.gift },
+    ]
 
     private static let progress = ResponseSchema<GiftImport>(
         "ImportProgress",
@@ -227,6 +245,10 @@ package enum GiftImportSchemas {
             .integer("updated", "The earlier gifts that it has corrected, refunded or voided.") { Int64($0.updated) },
             .integer("repeated", "A warning: the booked gifts whose id an earlier import has for another day.") {
                 Int64($0.repeated)
+            },
+            .integer("payments", "The rows that have paid an invoice or a promise.") { Int64($0.payments) },
+            .integer("unpaid", "The rows that were not booked, because their amount was no longer due.") {
+                Int64($0.unpaid)
             },
         ]
     )

@@ -30,7 +30,12 @@ extension GiftImportView {
         let funds: [Fund]
         let sizeWarning: String?
         let openTexts: [String]
-        let shortcuts: [Shortcut]
+        var shortcuts: [Shortcut] = []
+        let bankQuestion: String?
+        let hasQuestions: Bool
+        let mayAddGifts: Bool
+        /// Whether one button can answer all questions and confirm the import.
+        var canFinish: Bool
         let certifications: [DonorsOption]
         var openLines: [Line] = []
         var askedLines = ""
@@ -49,14 +54,31 @@ extension GiftImportView {
             // Other columns or causes change which rows are known.
             openTexts = text(.columns) == nil && fundQuestion == nil ? ImportDoubt.ofRows.compactMap(text) : []
             funds = forecast.funds.map { Self.fund($0, of: upload, visit) }
-            shortcuts = ImportDoubt.ofRows.filter { forecast.open[$0, default: 0] > 1 }.flatMap { doubt in
-                doubt.choices.map { Shortcut(name: "all-\(doubt.name)", value: $0.name, text: doubt.label(ofAll: $0)) }
-            }
+            bankQuestion = text(.bank)
+            hasQuestions = bankQuestion != nil || !openTexts.isEmpty
+            mayAddGifts = forecast.new > forecast.payments
+            canFinish = text(.columns) == nil && fundQuestion == nil && sizeWarning == nil
             let chosen = upload.layout?.rules?.certifiedElsewhere.map { $0 ? "yes" : "no" } ?? "unknown"
             certifications = [
                 ("no", "No. Issue their receipts here, and include them in Gift Aid claims"),
                 ("yes", "Yes. Never certify or claim them again"), ("unknown", "I do not know, or some of them"),
             ].map { DonorsOption(value: $0, text: $1, isChosen: $0 == chosen) }
+        }
+
+        mutating func show(_ open: Page<ImportLine>, of upload: GiftImport) {
+            openLines = open.items.map { .init($0, of: upload) }
+            askedLines = openLines.map(\.line).joined(separator: " ")
+            canFinish = canFinish && open.next == nil
+            if open.next != nil, upload.keepsDecisions {
+                shortcuts = [Shortcut(name: "acceptProposals", value: "on", text: "Accept all other proposals")]
+            }
+            for doubt in ImportDoubt.ofRows {
+                let preselected = open.items.count { $0.doubt == doubt && $0.proposal != nil }
+                guard upload.preview.forecast?.open[doubt] ?? 0 > preselected + 1 else { continue }
+                shortcuts += doubt.choices.map {
+                    Shortcut(name: "all-\(doubt.name)", value: $0.name, text: doubt.label(ofAll: $0))
+                }
+            }
         }
 
         mutating func note(_ days: ClosedRange<CalendarDate>, firstDay first: CalendarDate?, closed: CalendarDate?) {
@@ -74,7 +96,8 @@ extension GiftImportView {
                 forecast.refunding > 0 ? "With a new refund: \(rows(forecast.refunding))." : nil,
             ]
             let all: [(String, Int, String?)] = [
-                ("New", forecast.new, nil), ("Known", forecast.known, known.compactMap(\.self).joined(separator: " ")),
+                ("New", forecast.new - forecast.payments, nil), ("For invoices and promises", forecast.payments, nil),
+                ("Known", forecast.known, known.compactMap(\.self).joined(separator: " ")),
                 ("Probably known", forecast.probablyKnown, nil), ("Replacing", forecast.replacing, nil),
             ]
             return all.filter { $0.1 > 0 }.map { Figure(label: $0, count: rows($1), detail: $2) }
@@ -102,10 +125,10 @@ extension ImportLine {
             return (parts + [gift.reference]).compactMap(\.self).joined(separator: " · ")
         }
         return switch standing {
-        case .new: "New."
+        case .new: doubt == nil ? assignedDonor?.name.map { "New, from \($0)." } ?? "New." : "New."
         case .known: isOwnCharge ? "Known: this site has made the charge." : "Known."
-        case .probablyKnown where resemblesDeposit:
-            "Probably known as a deposit of cheques or cash that you have recorded."
+        case .probablyKnown where gift == nil:
+            match.map { "Probably known as \($0.id.kind.noun): \($0.summary)" } ?? "Probably known as a deleted entry."
         case .probablyKnown: "Probably known as: \(other ?? "a gift that has been deleted")"
         case .replacing: "\(outcome == .gift ? "Replacing" : "Voiding"): \(other ?? "a gift that has been deleted")"
         case nil: nil
@@ -115,9 +138,17 @@ extension ImportLine {
     var answerOptions: [DonorsOption] {
         guard let doubt else { return [] }
         let isGift = outcome == .gift
-        return doubt.choices.filter { isGift || doubt != .replacing || $0 != .book }.map { choice in
+        return choices.filter { isGift || doubt != .replacing || $0 != .book }.map { choice in
             let text =
                 switch (doubt, choice) {
+                case (_, .pay): paymentText
+                case (_, .assign): "It is a new gift from \(assignedDonor?.name ?? "a deleted donor")"
+                case (_, .ignore): "It is no gift or ticket: leave it out"
+                case (_, .separate): "It is a second payment"
+                case (.secondPayment, _): "It is the same payment"
+                case (.payment, _), (.donor, _):
+                    donor.map { "It is a gift under the name \($0.name)" } ?? "It is a gift without a donor"
+                case (.refund, .skip) where match != nil: "It is in the books already"
                 case (.probablyKnown, .skip):
                     isGift ? "It is in the books already" : "It is this gift: record its refund"
                 case (.probablyKnown, _): isGift ? "It is not in the books yet: book it" : "It is another payment"
@@ -129,8 +160,14 @@ extension ImportLine {
                 case (_, .deduct): "It is a refund of the gift"
                 default: "It is no refund: keep the gift"
                 }
-            return DonorsOption(value: choice.name, text: text, isChosen: choice == answer)
+            return DonorsOption(value: choice.name, text: text, isChosen: choice == answer ?? proposal)
         }
+    }
+
+    private var paymentText: String {
+        guard let due else { return "It pays an amount that is no longer due" }
+        let rest = Money((amount ?? 0) - dueAmount, due.money.currency)
+        return due.choiceText + (rest.amount > 0 ? ". The other \(MoneyText.short(rest)) is a gift" : "")
     }
 }
 
@@ -144,6 +181,12 @@ extension ImportDoubt {
         case (.replacing, _): "All others are further gifts"
         case (.giftAid, .skip): "All others are Gift Aid"
         case (.giftAid, _): "No others are Gift Aid"
+        case (.payment, .book): "No others pay an invoice or promise"
+        case (.payment, _): "Leave out the other payments"
+        case (.donor, .book): "Book the other payers as they are"
+        case (.donor, _): "Leave out the other payers"
+        case (.secondPayment, .skip): "All others are the same payments"
+        case (.secondPayment, _): "All others are second payments"
         case (_, .deduct): "All others are refunds"
         default: "No others are refunds"
         }

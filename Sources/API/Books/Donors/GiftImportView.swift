@@ -34,6 +34,7 @@ struct GiftImportView: Sendable {
     let booksGifts: Bool
     let isPlanned: Bool
     var plan: Plan?
+    let decisions: Decisions
     let columnQuestion: String?
     let showsColumns: Bool
     let questions: [Question]
@@ -79,6 +80,7 @@ struct GiftImportView: Sendable {
         event = causes.count > 1 ? nil : upload.event.description
         cause = visit.names(of: causes)
         (isPlanned, plan) = (upload.isPlanned, Plan(upload, visit))
+        decisions = Decisions(upload, visit)
         version = "\(stored.version.rawValue)"
         rows = DonorsText.count(forecast?.bookable ?? preview.rows, "gift")
         sum = MoneyText.short(Money(forecast?.bookableSum ?? preview.sum, upload.currency))
@@ -136,8 +138,10 @@ struct GiftImportView: Sendable {
         skipped = upload.skipped == 0 ? nil : DonorsText.count(upload.skipped, "row")
         isRunning = upload.status == .running
         isBusy = upload.isBusy
-        canUndo = upload.status == .done && upload.booked + upload.changeCount > 0
-        progress = "\(min(preview.rows, upload.booked + upload.skipped + upload.updated))"
+        canUndo =
+            upload.status == .done && upload.duplicateOf == nil
+            && (upload.hasDecisions || upload.booked + upload.skipped + upload.changeCount > 0)
+        progress = "\(min(preview.rows, upload.booked + upload.skipped + upload.updated + upload.payments))"
         progressEnd = "\(max(1, preview.rows))"
     }
 

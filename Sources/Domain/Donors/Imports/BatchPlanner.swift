@@ -4,8 +4,7 @@ internal import KVStore
 
 /// Compares rows with what earlier imports have booked: a row is new, known, or an update.
 ///
-/// A gift's amount, day and donor never change, because receipts and closed months cite them. An update adds a refund,
-/// or voids the gift and books another, which belongs to the first one's import.
+/// An update adds a refund, or voids the gift and books another, which belongs to the first one's import.
 struct BatchPlanner {
     /// What became of a row. It is new unless an id or its content has identified it.
     struct Verdict {
@@ -14,32 +13,34 @@ struct BatchPlanner {
         var addsRefund = false
     }
 
-    /// Gifts without a transaction id are searched among this many of their day. Others are only recognized.
+    /// A row without ``ImportedRow/gift`` is searched among this many gifts of its day.
     private static let maxGiftsOfDay = 2_000
     private static let operationsPerChange = 8
     private static let maxRefundRows = 100
 
-    private(set) var batch: ImportBatch
+    var batch: ImportBatch
     /// An estimate of the commit's size.
-    private(set) var operations = 0
+    var operations = 0
     private let snapshot: Snapshot
     private var ids: ArraySlice<UInt64>
     private var storedRows: [DonorDigest: ImportedRow] = [:]
-    private var gifts: [OfflineGiftID: OfflineGift] = [:]
+    var gifts: [OfflineGiftID: OfflineGift] = [:]
+    let decisions: [LineID: LineDecision]
     private var days: [DomainKey: [OfflineGiftID]] = [:]
     private var exported: Set<UInt64> = []
     /// Only for the ids that may have several gifts.
     private var slots: [TransactionSlots.Name: TransactionSlots] = [:]
-    private let secrets: any SecretMaker
+    let secrets: any SecretMaker
     /// Only in a trial: the copies that its earlier rows have met, by ``DonorDigest/short``.
     private let met: [UInt64: Int]?
     /// Of the row at hand: its verdict, and what it has changed, as it was before.
-    private var verdict = Verdict()
+    var verdict = Verdict()
     private var oldRows: [DonorDigest: ImportedRow] = [:]
     private var oldGift: OfflineGift?
-    private var isAlias = false
+    var hasAdopted = false
 
-    private var upload: GiftImport { batch.upload }
+    var upload: GiftImport { batch.upload }
+    var isTrial: Bool { met != nil }
     private var now: Instant { snapshot.timestamp.instant }
 
     /// The stored rows that it has met, with the number of their copies.
@@ -55,18 +56,21 @@ struct BatchPlanner {
         _ snapshot: Snapshot,
         _ context: DonorContext
     ) async throws {
-        try await self.init(trying: upload, for: candidates, nil, snapshot, context)
+        let decisions = try await snapshot.decisions(candidates.compactMap(\.id), of: upload.organization)
+        try await self.init(trying: upload, for: candidates, decisions, nil, snapshot, context)
     }
 
     /// - Parameter met: If given, the planner only yields verdicts, and its batch must not be written.
     init(
         trying upload: GiftImport,
         for candidates: [ImportCandidate],
+        _ decisions: [LineID: LineDecision],
         _ met: [UInt64: Int]?,
         _ snapshot: Snapshot,
         _ context: DonorContext
     ) async throws {
         batch = ImportBatch(upload: upload)
+        self.decisions = decisions
         (self.snapshot, self.met, secrets) = (snapshot, met, context.secrets)
         ids =
             met != nil || candidates.isEmpty
@@ -75,11 +79,18 @@ struct BatchPlanner {
         let organization = upload.organization
         let digests =
             candidates.flatMap(\.contents) + candidates.compactMap(\.transaction) + candidates.compactMap(\.eventSlot)
-        try await loadRows(
-            digests + candidates.compactMap { row in row.sameGift?.gift.map { row.alias(of: $0, context.secrets) } }
-        )
-        let same = candidates.compactMap { $0.sameGift?.isOnline == false ? $0.sameGift?.gift : nil }
-        try await loadGifts(digests.compactMap { storedRows[$0]?.source?.gift } + same.map { OfflineGiftID($0) })
+        let aliases = candidates.compactMap { row -> DonorDigest? in
+            guard row.id == nil, let match = row.confirmedMatch, let content = row.contents.first else { return nil }
+            return ImportedRow.aliasKey(of: content, for: match.id, context.secrets)
+        }
+        try await loadRows(digests + aliases)
+        var wanted = digests.compactMap { storedRows[$0]?.source?.gift }
+        for row in candidates {
+            if let match = row.confirmedMatch, match.kind == .offlineGift { wanted.append(OfflineGiftID(match.id)) }
+            if row.reducesGift, let gift = finalDecision(of: row)?.offlineGift { wanted.append(gift) }
+            if row.reducesGift || row.transaction != nil { wanted += row.contents.compactMap { storedRows[$0]?.gift } }
+        }
+        try await loadGifts(wanted)
         try await loadSlots(for: candidates)
         let own = candidates.compactMap(\.exportedGift)
         guard !own.isEmpty else { return }
@@ -106,7 +117,7 @@ struct BatchPlanner {
         for case let gift? in try await snapshot.optionalRecords(OfflineGift.self, at: keys) { gifts[gift.id] = gift }
     }
 
-    private subscript(digest: DonorDigest) -> ImportedRow {
+    subscript(digest: DonorDigest) -> ImportedRow {
         get { batch.rows[digest] ?? storedRows[digest] ?? ImportedRow(upload.id) }
         set {
             let old = self[digest]
@@ -119,27 +130,57 @@ struct BatchPlanner {
     @discardableResult
     mutating func add(_ candidate: ImportCandidate) async throws -> Verdict {
         let (before, added) = (upload.booked + upload.updated, batch.added.count)
-        (verdict, oldGift, isAlias) = (Verdict(), nil, false)
+        (verdict, oldGift, hasAdopted) = (Verdict(), nil, false)
         oldRows.removeAll(keepingCapacity: true)
         operations += 2
-        if candidate.isOwnCharge || candidate.exportedGift.map(exported.contains) == true {
+        let decision = finalDecision(of: candidate)
+        if let decision { join(decision, candidate) }
+        if candidate.action == .ignore || candidate.action == .confirmRefund {
+            // Leaving out a row never changes its earlier gift.
+            if !isBooked(candidate) { decide(candidate.action == .ignore ? .ignored : .refund, candidate) }
+        } else if let decision, decision.kind == .ignored {
+            follow(decision, candidate)
+        } else if candidate.isOwnCharge || candidate.exportedGift.map(exported.contains) == true {
             verdict = Verdict(standing: .known, gift: candidate.exportedGift)
         } else if let keys = candidate.slots.flatMap({ slots[$0]?.keys }) {
             try await plan(candidate, among: keys)
         } else {
             try await plan(candidate)
         }
-        if candidate.action == .book, upload.booked + upload.updated == before { batch.upload.skipped += 1 }
-        if upload.isPlanned, oldGift != nil || isAlias {
+        if candidate.action == .book, upload.booked + upload.updated == before, batch.payment == nil {
+            batch.upload.skipped += 1
+        }
+        if upload.isPlanned, oldGift != nil || hasAdopted && !oldRows.isEmpty {
             recordChange(line: candidate.line, new: batch.added.dropFirst(added).first?.gift)
         }
         return verdict
+    }
+
+    private func isBooked(_ candidate: ImportCandidate) -> Bool {
+        if candidate.payment.isNegative { return false }
+        let keys = candidate.slots.flatMap { slots[$0]?.keys } ?? [candidate.transaction].compactMap(\.self)
+        return keys.contains { gift(in: $0, for: candidate) != nil }
+            || candidate.contents.contains { self[$0].hasCopy(for: upload.id) }
+    }
+
+    /// Records that this import relies on a booked row. An undo need not reverse that, so it is no ``ImportChange``.
+    private mutating func hold(_ key: DonorDigest) {
+        guard !isTrial, upload.keepsDecisions else { return }
+        var row = self[key]
+        row.hold(by: upload.id)
+        batch.rows[key] = row
+    }
+
+    private mutating func meetBookedCopy(_ content: DonorDigest) {
+        hold(content)
+        self[content].meet(in: upload.id)
     }
 
     private mutating func recordChange(line: Int, new replacement: OfflineGift?) {
         var change = ImportChange(line: line)
         if let old = oldGift, let gift = gifts[old.id] {
             (change.gift, change.oldRow, change.isVoided) = (old.id, old.row, gift.isVoid && !old.isVoid)
+            if gift.money != old.money { change.oldAmount = old.money.amount }
             change.addedRefunds = Array(gift.refunds.dropFirst(old.refunds.count))
             (change.replacement, change.refunded) = (replacement?.id, (replacement ?? gift).refunded)
         }
@@ -178,20 +219,15 @@ struct BatchPlanner {
     ///
     /// - Parameter transaction: The free slot for its gift.
     private mutating func planByContent(_ candidate: ImportCandidate, as transaction: DonorDigest?) async throws {
+        if let decision = finalDecision(of: candidate) { return follow(decision, candidate) }
         guard let content = candidate.contents.first(where: { self[$0].hasCopy(for: upload.id) }) else {
-            if !adoptSameGift(of: candidate, as: transaction), candidate.action == .book {
-                book(candidate, as: transaction)
-            }
-            return
+            return planNew(candidate, as: transaction)
         }
         verdict.standing = .known
-        let payment = candidate.payment
-        let isChanged =
-            candidate.action != .book || payment.refunded + payment.disputed > 0 || !candidate.refunds.isEmpty
         // Among equal rows without ids, nothing tells which gift has changed.
-        guard transaction != nil || isChanged && self[content].booked == 1,
-            var gift = try await gift(at: content, payment, to: candidate.event)
-        else { return self[content].meet(in: upload.id) }
+        guard transaction != nil || candidate.reducesGift && self[content].booked == 1,
+            var gift = try await gift(at: content, candidate.payment, to: candidate.event)
+        else { return meetBookedCopy(content) }
         if let transaction {
             // From now on, the gift is known by its id.
             self[content].booked -= 1
@@ -199,30 +235,9 @@ struct BatchPlanner {
             change(gift)
             register(gift, candidate, as: transaction)
         } else if candidate.action != .void {
-            self[content].meet(in: upload.id)
+            meetBookedCopy(content)
         }
         update(gift, at: transaction ?? content, candidate)
-    }
-
-    /// Applies the row's refunds to the gift that it has been said to be, and remembers that for later files.
-    private mutating func adoptSameGift(of candidate: ImportCandidate, as transaction: DonorDigest?) -> Bool {
-        guard let same = candidate.sameGift, let id = same.gift else { return false }
-        let offline = gifts[OfflineGiftID(id)]
-        // Its import may have been undone since the preview.
-        guard same.isOnline || offline?.isVoid == false else { return false }
-        let alias = candidate.alias(of: id, secrets)
-        self[alias].booked = 1
-        if let old = offline {
-            var gift = old
-            deduct(candidate.refunds, candidate, from: &gift)
-            if let transaction, gift.row != nil { register(gift, candidate, as: transaction) }
-            if gift != old {
-                change(gift)
-                batch.upload.updated += 1
-            }
-        }
-        isAlias = !oldRows.isEmpty
-        return true
     }
 
     private mutating func gift(
@@ -230,6 +245,7 @@ struct BatchPlanner {
         _ payment: ImportedPayment,
         to event: EventID
     ) async throws -> OfflineGift? {
+        if let gift = self[row].gift.flatMap({ gifts[$0] }), gift.row == row { return gift }
         for date in [payment.writtenDate, payment.entry.date] {
             let day = DonorKeys.gifts(to: event, of: upload.organization).appendingNewestFirst(
                 UInt64(date.daysSince1970)
@@ -347,29 +363,42 @@ struct BatchPlanner {
 
     // MARK: Changes
 
-    private mutating func book(_ candidate: ImportCandidate, as transaction: DonorDigest?) {
+    mutating func book(_ candidate: ImportCandidate, as transaction: DonorDigest?) {
         // In a trial, only a later row with the same id can depend on it.
         if met != nil, candidate.slots.flatMap({ slots[$0] }) == nil { return }
-        var gift = newGift(candidate.payment.entry, from: nil, to: candidate.event)
-        (gift.importID, gift.row) = (upload.id, transaction ?? candidate.contents[0])
+        var gift = newGift(candidate.payment.entry, from: candidate.assignedDonor?.id, to: candidate.event)
+        // A row that contradicts the gift with its id is recognized by its content, even in a statement.
+        let isDecided = candidate.isInStatement && candidate.id != nil && verdict.standing == .new
+        let content = candidate.contents[0]
+        (gift.importID, gift.row) = (upload.id, transaction ?? (isDecided ? .zero : content))
         deduct(candidate.refunds, candidate, from: &gift)
-        insert(gift, from: candidate.payment.entry.donor)
+        insert(gift, from: candidate.details)
         if let transaction {
             register(gift, candidate, as: transaction)
-        } else {
-            self[candidate.contents[0]].meet(in: upload.id)
+            self[transaction].holders = []
+        } else if !isDecided {
+            var row = self[content]
+            row.meet(in: upload.id)
+            if upload.keepsDecisions { row.gift = gift.id }
+            self[content] = row
+        }
+        if isDecided {
+            decide(.gift, candidate, gift: gift.id)
+        } else if let revoked = candidate.id.flatMap({ decisions[$0] }), finalDecision(of: candidate) == nil {
+            batch.removedDecisions.append(revoked)
         }
         batch.upload.booked += 1
         batch.upload.bookedSum += gift.net.amount
     }
 
-    private mutating func register(_ gift: OfflineGift, _ candidate: ImportCandidate, as transaction: DonorDigest) {
+    mutating func register(_ gift: OfflineGift, _ candidate: ImportCandidate, as transaction: DonorDigest) {
         var source = ImportedRow.Source(
             gift: gift.id,
             donor: candidate.donor,
             writtenDate: candidate.payment.writtenDate
         )
         if candidate.eventSlot != nil { source.event = candidate.event }
+        if upload.keepsDecisions { source.amount = candidate.payment.entry.amount }
         source.refunds = Array(refundRows(at: transaction, candidate).prefix(Self.maxRefundRows))
         self[transaction].booked = max(1, self[transaction].booked)
         self[transaction].source = source
@@ -386,14 +415,25 @@ struct BatchPlanner {
         guard !old.isVoid else { return }
         var gift = old
         let (payment, refunds) = (candidate.payment, refundRows(at: key, candidate))
-        let stated = (candidate.donor, payment.writtenDate, payment.entry.amount)
-        let contradicted = self[key].source.flatMap { source in
-            candidate.action == .book && (source.donor, source.writtenDate, old.money.amount) != stated ? source : nil
+        let contradicted = self[key].source.flatMap { source -> ImportedRow.Source? in
+            // A row that repeats the amount which staff have corrected is no update.
+            let earlier = source.amount ?? (old.isCorrected ? payment.entry.amount : nil)
+            let isSameAmount = payment.entry.amount == old.money.amount || payment.entry.amount == earlier
+            let isSame = isSameAmount && source.donor == candidate.donor && source.writtenDate == payment.writtenDate
+            return candidate.action == .book && !isSame ? source : nil
         }
         if candidate.action == .void || contradicted != nil, !mayVoid(for: candidate) { return }
+        if candidate.action == .book, self[key].source != nil { hold(key) }
         if candidate.action == .void {
             (gift.voidedAt, gift.row) = (now, nil)
             self[key].booked -= 1
+        } else if let source = contradicted, upload.keepsDecisions, old.method.account == .hand, old.refunds.isEmpty,
+            source.donor == candidate.donor, source.writtenDate == payment.writtenDate
+        {
+            // A cheque keeps its id, and so its place in a deposit.
+            gift.setAmount(payment.entry.amount)
+            deduct(refunds, candidate, from: &gift)
+            register(gift, candidate, as: key)
         } else if let source = contradicted {
             (gift.voidedAt, gift.row) = (now, nil)
             let contact = source.donor == candidate.donor ? old.contact : nil
@@ -430,17 +470,18 @@ struct BatchPlanner {
             let content = candidate.contents.first(where: { self[$0].hasCopy(for: upload.id) })
         {
             // An earlier answer has made it one.
-            self[content].meet(in: upload.id)
+            meetBookedCopy(content)
             verdict.gift = nil
             return false
         }
         verdict.standing = .replacing
         if candidate.answer == .book, candidate.action == .book { book(candidate, as: nil) }
+        if candidate.answer == .skip { decide(.unchanged, candidate) }
         return candidate.answer == .replace || candidate.answer == nil && !rules.asksFirst
     }
 
     /// Raises a gift's refunds to what the files say. They never fall, so an older export revives nothing.
-    private func deduct(_ rows: [ImportLinks.Refund], _ candidate: ImportCandidate, from gift: inout OfflineGift) {
+    func deduct(_ rows: [ImportLinks.Refund], _ candidate: ImportCandidate, from gift: inout OfflineGift) {
         func raise(to total: Int64, on date: CalendarDate) {
             let amount = min(total, gift.money.amount) - gift.refunded
             if amount > 0 {
@@ -462,7 +503,7 @@ struct BatchPlanner {
         )
     }
 
-    private mutating func newGift(_ entry: OfflineGiftEntry, from contact: DonorID?, to event: EventID) -> OfflineGift {
+    mutating func newGift(_ entry: OfflineGiftEntry, from contact: DonorID?, to event: EventID) -> OfflineGift {
         let id = OfflineGiftID(ids.removeFirst())
         var gift = OfflineGift(
             id,
@@ -483,7 +524,7 @@ struct BatchPlanner {
         operations += DonorBook.operations(for: gift, from: donor)
     }
 
-    private mutating func change(_ gift: OfflineGift) {
+    mutating func change(_ gift: OfflineGift) {
         let old = gifts[gift.id] ?? gift
         oldGift = oldGift ?? old
         (gifts[gift.id], batch.changed[gift.id]) = (gift, (batch.changed[gift.id]?.old ?? old, gift))

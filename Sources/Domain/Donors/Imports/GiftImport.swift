@@ -61,12 +61,26 @@ package struct GiftImport: Record, Hashable {
     var undoesInAllCauses = false
     /// Only of a planned import.
     var confirmedAt: Instant?
+    /// The members below need ``FeatureLevel/lineDecisions``. This is the user who has confirmed or undone it.
+    var actor: UserID?
+    /// Whether any of its lines has a ``LineDecision``.
+    package internal(set) var hasDecisions = false
+    /// The lines that have paid an invoice or a promise, and those that could not because less was due by then.
+    package internal(set) var payments = 0
+    package internal(set) var unpaid = 0
+    /// Whether the undo has finished with the gifts, so that only decisions remain.
+    var hasUndoneGifts = false
+    /// The number of items that the undo has kept, and the first of them.
+    package internal(set) var keptCount = 0
+    package internal(set) var kept: [KeptMoney] = []
     package var unknownFields = UnknownFields()
 
     var key: DomainKey { DonorKeys.giftImport(id) }
     var linksKey: DomainKey { DomainKey(ImportLinks.number, in: Bucket(of: id)).appending(id) }
     var partCount: Int { (size + Self.partBytes - 1) / Self.partBytes }
     package var isPlanned: Bool { layout?.rules?.isPlanned == true }
+    package var keepsDecisions: Bool { layout?.rules?.keepsDecisions == true }
+    var isStatement: Bool { layout.map { StatementColumns($0).isStatement } ?? false }
     package var isBusy: Bool { status == .running || status == .undoing }
 
     init(_ id: GiftImportID, to event: EventID, of organization: OrganizationID, in currency: Currency, at now: Instant)
@@ -101,6 +115,13 @@ package struct GiftImport: Record, Hashable {
         changeCount = try reader.tally(20)
         undoesInAllCauses = try reader.flag(ifPresent: 21) ?? false
         confirmedAt = try reader.instant(ifPresent: 22)
+        actor = try reader.id(ifPresent: 23)
+        hasDecisions = try reader.flag(ifPresent: 24) ?? false
+        payments = try reader.tally(25)
+        unpaid = try reader.tally(26)
+        hasUndoneGifts = try reader.flag(ifPresent: 27) ?? false
+        keptCount = try reader.tally(28)
+        kept = try reader.records(29)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -126,6 +147,13 @@ package struct GiftImport: Record, Hashable {
         writer.tally(20, changeCount)
         writer.flag(21, undoesInAllCauses ? true : nil)
         writer.instant(22, confirmedAt)
+        writer.id(23, actor)
+        writer.flag(24, hasDecisions ? true : nil)
+        writer.tally(25, payments)
+        writer.tally(26, unpaid)
+        writer.flag(27, hasUndoneGifts ? true : nil)
+        writer.tally(28, keptCount)
+        writer.records(29, kept)
     }
 }
 

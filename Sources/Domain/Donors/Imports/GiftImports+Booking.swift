@@ -72,7 +72,8 @@ extension GiftImports {
             paused += await context.services.pacer?.pause() ?? .zero
             try Task.checkCancellation()
             let snapshot = try await context.database.snapshot()
-            guard let stored = try await busyImport(id, of: organization, snapshot), let layout = stored.record.layout
+            guard let (stored, book) = try await busyImport(id, of: organization, snapshot),
+                let layout = stored.record.layout
             else { return try await dropIfOrphaned(id) }
             let upload = stored.record
             organization = upload.organization
@@ -82,7 +83,7 @@ extension GiftImports {
             } else {
                 var rows =
                     if let kept = pending.take(), kept.position == upload.position { kept } else {
-                        try await PendingRows(upload, layout, snapshot, context)
+                        try await PendingRows(upload, layout, book, snapshot, context)
                     }
                 batch = try await plan(&rows, of: upload, operations: operations, snapshot)
                 pending = rows
@@ -90,7 +91,9 @@ extension GiftImports {
             do {
                 let used = try await commit(batch, plannedFrom: stored)
                 if !batch.upload.isBusy { return }
-                if upload.status == .running { operations = Self.nextBudget(after: operations, used: used) }
+                if upload.status == .running, batch.payment == nil {
+                    operations = Self.nextBudget(after: operations, used: used)
+                }
             } catch TransactionError.refused(.checkFailed, _), is ImportBatch.Overtaken {
                 // Another node has booked the batch, or staff have changed a gift. The next one is planned anew.
             } catch TransactionError.invalid where operations > 1 {
@@ -107,15 +110,15 @@ extension GiftImports {
         _ id: GiftImportID,
         of organization: OrganizationID?,
         _ snapshot: Snapshot
-    ) async throws -> Stored<GiftImport>? {
+    ) async throws -> (Stored<GiftImport>, ContactBook)? {
         let key = DonorKeys.giftImport(id)
         let found = try await snapshot.entries(at: [key] + (organization.map { [DonorKeys.book(of: $0)] } ?? []))
         guard let stored = try found[0].map({ try Stored<GiftImport>($0, at: key.bytes) }), stored.record.isBusy else {
             return nil
         }
-        let book =
-            found.count > 1 ? found[1] : try await snapshot.get(DonorKeys.book(of: stored.record.organization).bytes)
-        return book == nil ? nil : stored
+        let bookKey = DonorKeys.book(of: stored.record.organization).bytes
+        let book = found.count > 1 ? found[1] : try await snapshot.get(bookKey)
+        return try book.map { (stored, try Stored<ContactBook>($0, at: bookKey).record) }
     }
 
     /// Estimates assume that every donor is new, and a known one takes a fraction of that. The budget therefore follows
@@ -153,11 +156,13 @@ extension GiftImports {
             txn.put(book, at: bookKey)
         }
         // Without a plan, updates outlast an undo, and so does their charge.
-        if upload.booked + upload.updated + upload.changeCount == 0 { try await txn.releaseStorage(at: upload.key) }
+        if upload.booked + upload.updated + upload.changeCount + upload.keptCount == 0, !upload.hasDecisions {
+            try await txn.releaseStorage(at: upload.key)
+        }
         guard upload.status == .done else { return }
         txn.deleteFile(of: upload)
-        // Rows that another import had booked are missing once that is undone, so the file may come again.
-        if upload.skipped + upload.updated > 0 { txn.delete(DonorKeys.file(upload)) }
+        // The file may come again if it has rows that this import has not booked.
+        if upload.skipped + upload.updated + upload.unpaid > 0 { txn.delete(DonorKeys.file(upload)) }
     }
 
     /// The batch after the last row is empty, which leaves room in its commit for deleting the file.
@@ -170,14 +175,17 @@ extension GiftImports {
         let rows = try await pending.peek()
         var planner = try await BatchPlanner(upload, for: rows.compactMap(\.self), snapshot, context)
         var count = 0
-        while count < rows.count, planner.operations < operations {
+        while count < rows.count, planner.operations < operations, planner.batch.payment == nil {
             if let candidate = rows[count] { try await planner.add(candidate) }
             count += 1
         }
         pending.removeFirst(count)
         var batch = planner.batch
         batch.upload.position = pending.position
-        if rows.isEmpty { batch.upload.status = .done }
+        if rows.isEmpty {
+            batch.upload.status = .done
+            batch.upload.layout?.rules?.donors = [:]
+        }
         return batch
     }
 }
@@ -192,17 +200,25 @@ private struct PendingRows {
     /// A little more than the last batch took, because each row that is offered costs reads.
     private var wanted = GiftImports.batchRows
 
-    init(_ upload: GiftImport, _ layout: ImportLayout, _ snapshot: Snapshot, _ context: DonorContext) async throws {
+    init(
+        _ upload: GiftImport,
+        _ layout: ImportLayout,
+        _ book: ContactBook,
+        _ snapshot: Snapshot,
+        _ context: DonorContext
+    ) async throws {
         position = upload.position
         file = ImportFile(upload, layout, at: position, context.database)
         classifier = try await snapshot.classifier(for: upload, layout)
-        reader = ImportCandidate.Reader(classifier.reader, classifier.links.plan, for: upload, context.secrets)
+        let key = LineKey(book, context.secrets)
+        reader = ImportCandidate.Reader(classifier.reader, classifier.links.plan, for: upload, key, context.secrets)
     }
 
     /// Returns nil for each row without an effect, and nothing at the end of the file.
     mutating func peek() async throws -> [ImportCandidate?] {
         for row in try await file.next(limit: wanted - rows.count) {
-            rows.append((classifier.read(row).flatMap { reader.read(row, $0) }, row.end))
+            let reading = classifier.read(row)
+            rows.append((reading.flatMap { reader.read(row, $0, as: reader.plannedID(of: row, $0)) }, row.end))
         }
         return rows.prefix(wanted).map(\.candidate)
     }

@@ -19,8 +19,17 @@ extension GiftImports {
         package var funds: [(id: String, event: EventID)] = []
         package var encoding: LegacyEncoding?
         package var certifiedElsewhere: Bool?
+        package var isBank: Bool?
+        /// Whether the rows that have no answer get the proposed one, before ``otherAnswers`` apply.
+        package var acceptsProposals = false
+        package var donors: [(line: Int, donor: DonorChoice)] = []
 
         package init() {}
+
+        /// The first member that only an import with decisions has.
+        fileprivate var decisionMember: String? {
+            isBank != nil ? "/bank" : acceptsProposals ? "/acceptProposals" : donors.isEmpty ? nil : "/donors"
+        }
 
         /// The first member that only a planned import has.
         fileprivate var plannedMember: String? {
@@ -29,7 +38,7 @@ extension GiftImports {
                 ("/encoding", encoding != nil), ("/certifiedElsewhere", certifiedElsewhere != nil),
                 ("/extraColumns", extraColumns?.keys.contains(where: \.needsPlan) == true),
             ]
-            return members.first(where: \.1)?.0
+            return members.first(where: \.1)?.0 ?? decisionMember
         }
     }
 
@@ -45,8 +54,10 @@ extension GiftImports {
         var upload = found.record
         guard upload.status == .preview else { throw upload.illegalTransition }
         try upload.layout?.apply(correction, listed: found.record.preview.values)
-        if correction.plannedMember != nil { try await answer(correction, &upload) }
-        let links = try await analyze(&upload)
+        let stored = try await context.database.snapshot().record(ImportLinks.self, at: upload.linksKey)
+        let questions = stored?.record.plan.questions ?? [:]
+        if correction.plannedMember != nil { try await answer(correction, questions, &upload) }
+        let links = try await analyze(&upload, shown: questions)
         let analyzed = upload
         let committed = try await context.database.transact { txn in
             let current = try await find(id, user, txn)
@@ -60,12 +71,27 @@ extension GiftImports {
         return Stored(committed.value, version: committed.timestamp)
     }
 
-    private func answer(_ correction: Correction, _ upload: inout GiftImport) async throws {
+    private func answer(
+        _ correction: Correction,
+        _ questions: [Int: ImportPlan.Question],
+        _ upload: inout GiftImport
+    ) async throws {
         guard var layout = upload.layout, var rules = layout.rules else { return }
         let snapshot = try await context.database.snapshot()
-        let questions = try await snapshot.classifier(for: upload, layout).links.plan.questions
         let events = try await snapshot.events(correction.funds.map(\.event))
         var errors = ValidationErrorCollector()
+        for (index, (line, donor)) in correction.donors.enumerated() {
+            guard let payer = questions[line]?.payer else {
+                errors.add("/donors/\(index)/line", "unknown-value", "must be a statement's line with a question")
+                continue
+            }
+            rules.donors[payer] = try await donor.resolved(under: "/donors/\(index)", of: upload.organization, snapshot)
+            rules.answers[line] = .assign
+        }
+        if rules.donors.count > ImportRules.maxNamedDonors {
+            errors.add("/donors", "too-many", "must name at most \(ImportRules.maxNamedDonors) donors: divide the file")
+        }
+        rules.isBank = correction.isBank ?? rules.isBank
         rules.answer(correction, questions, &errors)
         for (index, (choice, event)) in zip(correction.funds, events).enumerated() {
             guard let fund = upload.preview.forecast?.funds.first(where: { $0.id == choice.id }) else {
@@ -104,7 +130,8 @@ extension ImportLayout {
                 "needs a file that was uploaded after the site's upgrade"
             )
         }
-        if let member = correction.plannedMember, rules?.isPlanned != true {
+        let unavailable = rules?.isPlanned == true ? correction.decisionMember : correction.plannedMember
+        if let member = unavailable, rules?.keepsDecisions != true {
             throw DomainError.invalid(
                 member,
                 "not-available",
@@ -142,65 +169,5 @@ extension ImportLayout {
         if let extra = correction.extraColumns, extra != kept { rules?.hasChosenExtraColumns = true }
         hasChosenColumns = hasChosenColumns || correction.columns != nil
         columns = chosen
-    }
-}
-
-extension ImportRules {
-    private static let maxChoices = 2_000
-
-    fileprivate mutating func answer(
-        _ correction: GiftImports.Correction,
-        _ questions: [Int: ImportPlan.Question],
-        _ errors: inout ValidationErrorCollector
-    ) {
-        func rule(_ doubt: ImportDoubt) -> String {
-            "must be one of " + doubt.choices.map(\.name).joined(separator: ", ")
-        }
-        // Other choices may have ended a question, and its answer must not meet a later one.
-        let repeated = answers
-        answers = answers.filter { questions[$0.key] != nil }
-        for (index, (line, answer)) in correction.answers.enumerated() {
-            if let doubt = questions[line]?.doubt {
-                if !doubt.choices.contains(answer) {
-                    errors.add("/answers/\(index)/answer", "unknown-value", rule(doubt))
-                }
-                answers[line] = answer
-            } else if repeated[line] != answer {
-                errors.add("/answers/\(index)/line", "unknown-value", "must be the line of a row with a question")
-            }
-        }
-        for doubt in ImportDoubt.ofRows {
-            guard let answer = correction.otherAnswers[doubt] else { continue }
-            if !doubt.choices.contains(answer) {
-                errors.add("/otherAnswers/\(doubt.name)", "unknown-value", rule(doubt))
-            }
-            for question in questions.values where question.doubt == doubt && question.answer(self) == nil {
-                answers[question.line] = answer
-            }
-        }
-    }
-
-    fileprivate mutating func choose(
-        _ correction: GiftImports.Correction,
-        listed: [ImportValue],
-        _ errors: inout ValidationErrorCollector
-    ) {
-        let values = Dictionary(listed.map { ($0.id, $0) }) { first, _ in first }
-        for (index, (id, isIncluded)) in correction.values.enumerated() {
-            if let value = values[id] {
-                choices[value.number] = isIncluded == value.isIncludedByDefault ? nil : isIncluded
-            } else if UInt64(id, radix: 36).flatMap({ choices[$0] }) != isIncluded {
-                errors.add("/values/\(index)/id", "unknown-value", "must be the id of one of the preview's values")
-            }
-        }
-        for (line, isIncluded) in correction.lines {
-            if isIncluded { excludedLines.remove(line) } else { excludedLines.insert(line) }
-        }
-        if choices.count > Self.maxChoices {
-            errors.add("/values", "too-many", "must change at most \(Self.maxChoices) values")
-        }
-        if excludedLines.count > Self.maxExcludedLines {
-            errors.add("/lines", "too-many", "must leave out at most \(Self.maxExcludedLines) rows in all")
-        }
     }
 }

@@ -34,14 +34,29 @@ package struct ImportLine: Sendable {
     package let answer: ImportAnswer?
     /// The gift that it resembles or would void.
     package fileprivate(set) var gift: ReceivedGift?
-    fileprivate var giftID: UInt64?
+    /// The bank's description, or else the row's reference.
+    package let reference: String?
+    package let choices: [ImportAnswer]
+    /// The recorded money that it resembles, and the invoice or promise that it may pay.
+    package fileprivate(set) var match: MoneyItem?
+    package fileprivate(set) var due: MoneyItem?
+    /// The donor that is proposed, named or remembered for its payer.
+    package fileprivate(set) var assignedDonor: DonorChoice?
+    fileprivate let question: ImportPlan.Question?
 
-    package var resemblesDeposit: Bool { standing == .probablyKnown && giftID == nil }
+    package var proposal: ImportAnswer? { question?.proposal }
+    /// The part of the row that would pay ``due``.
+    package var dueAmount: Int64 { question?.dueAmount ?? 0 }
+    package var acceptsDonor: Bool { question?.payer != nil }
 
     init(_ reading: RowClassifier.Reading, _ plan: ImportPlan, _ rules: ImportRules?) {
         let asked = plan.questions[reading.line]
         let question = asked?.isSettled == true ? nil : asked
-        (doubt, answer, giftID) = (question?.doubt, question?.answer(rules), question?.gift)
+        (self.question, doubt, answer) = (question, question?.doubt, question?.answer(rules))
+        choices = question?.choices(rules) ?? []
+        reference = reading.payment.flatMap { $0.description ?? $0.entry.reference }
+        let remembered = reading.payment?.facts.payer.flatMap { plan.donors[importHash($0)] }
+        assignedDonor = question?.donorChoice(rules) ?? remembered.map { DonorChoice(id: $0) }
         isOwnCharge = plan.ownCharges.contains(reading.line)
         let isKnown = isOwnCharge || asked?.isSettled == true || plan.known.contains(reading.line)
         standing =
@@ -106,26 +121,34 @@ extension GiftImports {
         let read = rows.compactMap { row in
             classifier.read(row).map { (ImportLine($0, plan, layout.rules), row.end.cursor) }
         }
-        let lines = try await addingGifts(to: read.map(\.0), plan, of: upload, snapshot)
+        var lines = read.map(\.0)
+        try await addMoney(to: &lines, of: upload, snapshot)
+        try await addDonorNames(to: &lines, DonorReader(of: upload.organization, in: snapshot))
         return Page(items: lines, places: read.map(\.1), next: hasMore ? file.position.cursor : nil)
     }
 
-    private func addingGifts(
-        to lines: [ImportLine],
-        _ plan: ImportPlan,
-        of upload: GiftImport,
-        _ snapshot: Snapshot
-    ) async throws -> [ImportLine] {
-        let ids = lines.compactMap(\.giftID)
-        if ids.isEmpty { return lines }
+    private func addMoney(to lines: inout [ImportLine], of upload: GiftImport, _ snapshot: Snapshot) async throws {
+        let ids = lines.flatMap { [$0.question?.match, $0.question?.due] }.compactMap(\.self)
+        guard !ids.isEmpty, let firstDay = lines.compactMap(\.date).min() else { return }
         let reader = try await GiftReader(of: upload.organization, in: snapshot, details: .donor)
-        let gifts = Dictionary(try await reader.gifts(withIDs: ids).map { ($0.id, $0) }) { first, _ in first }
-        return lines.map { line in
-            var line = line
-            line.gift = line.giftID.flatMap { gifts[$0] }
-            // An online gift is never deleted.
-            if line.gift == nil, plan.questions[line.line]?.isOnline == true { line.giftID = nil }
-            return line
+        let gifts = try await reader.gifts(withIDs: ids.filter(\.kind.isGift).map(\.id))
+        let catalog = try await MoneyCatalog(for: upload, from: firstDay.daysSince1970, snapshot, context)
+        for index in lines.indices {
+            lines[index].due = lines[index].question?.due.flatMap { catalog[$0] }
+            guard let match = lines[index].question?.match else { continue }
+            let gift = gifts.first { match.kind.isGift && $0.id == match.id }
+            lines[index].gift = gift
+            // A plan of an earlier feature level stores a deposit like an online gift.
+            lines[index].match =
+                gift.map { MoneyItem($0) } ?? catalog[match] ?? catalog[MoneyReference(.deposit, match.id)]
+        }
+    }
+
+    private func addDonorNames(to lines: inout [ImportLine], _ reader: DonorReader) async throws {
+        try await reader.load(lines.compactMap { $0.assignedDonor?.id })
+        for index in lines.indices {
+            guard let id = lines[index].assignedDonor?.id else { continue }
+            lines[index].assignedDonor = DonorChoice(id: id, name: reader.donor(id)?.name)
         }
     }
 }

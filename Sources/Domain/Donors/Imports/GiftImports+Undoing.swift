@@ -2,7 +2,9 @@ internal import DomainCore
 internal import DomainNotifications
 internal import KVStore
 
-/// Reverses an import's changes of other records, last first, and then deletes its gifts.
+/// Reverses an import's changes of other records, last first, and then deletes its gifts and its decisions.
+///
+/// Whatever has ``ImportDependents`` stays. A gift that another import contains passes to that import.
 extension GiftImports {
     /// A gift, its contact and their index entries, usually.
     private static let operationsPerRemoval = 25
@@ -12,6 +14,7 @@ extension GiftImports {
     func planUndo(_ upload: GiftImport, operations: Int, _ snapshot: Snapshot) async throws -> ImportBatch {
         let count = max(1, operations / Self.operationsPerRemoval)
         if upload.changeCount > 0 { return try await planReversal(upload, count: count, snapshot) }
+        if upload.hasUndoneGifts { return try await planDecisionRemoval(upload, count: count, snapshot) }
         var listed = try await page(of: upload, after: upload.undoCursor, snapshot)
         for _ in 1..<Self.maxPagesPerBatch {
             guard let next = listed.next, !listed.items.contains(where: { $0.record.importID == upload.id }) else {
@@ -22,17 +25,68 @@ extension GiftImports {
         let own = listed.items.indices.filter { listed.items[$0].record.importID == upload.id }
         let taken = own.prefix(count)
         let gifts = taken.map { listed.items[$0].record }
-        var batch = ImportBatch(upload: upload, removed: gifts.map(\.id))
-        // Lets later imports book these rows again.
-        batch.rows = try await snapshot.importedRows(gifts.compactMap(\.row), of: upload)
-        for digest in gifts.compactMap(\.row) { batch.rows[digest]?.booked -= 1 }
+        var batch = try await planRemoval(of: gifts, upload, snapshot)
         batch.upload.undoCursor = taken.count < own.count ? taken.last.map { listed.places[$0] } : listed.next
         // Later imports may have replaced or refunded its gifts, so these figures only show the progress.
         batch.upload.booked = max(0, upload.booked - gifts.count)
         batch.upload.bookedSum = max(0, gifts.reduce(upload.bookedSum) { $0 - $1.money.amount + $1.refunded })
         if batch.upload.undoCursor == nil {
-            (batch.upload.status, batch.upload.booked, batch.upload.bookedSum) = (.undone, 0, 0)
+            (batch.upload.booked, batch.upload.bookedSum) = (0, 0)
+            if upload.hasDecisions { batch.upload.hasUndoneGifts = true } else { batch.upload.status = .undone }
             if upload.isPlanned { batch.upload.updated = 0 }
+        }
+        return batch
+    }
+
+    private func planRemoval(
+        of gifts: [OfflineGift],
+        _ upload: GiftImport,
+        _ snapshot: Snapshot
+    ) async throws -> ImportBatch {
+        var batch = ImportBatch(upload: upload)
+        batch.rows = try await snapshot.importedRows(gifts.compactMap(\.row), of: upload)
+        let dependents = try await ImportDependents(of: gifts, rows: batch.rows, in: upload, snapshot, context)
+        batch.keptDonors = dependents.donors
+        for gift in gifts {
+            let heir = dependents.holders(of: gift, gift.row.flatMap { batch.rows[$0] }).first
+            guard let reason = dependents.reasons[gift.id] ?? (heir == nil ? nil : .otherImport) else {
+                batch.remove(gift)
+                continue
+            }
+            batch.heirs[gift.id] = heir
+            batch.upload.keep(KeptMoney(.init(gift.id), amount: gift.money.amount, on: gift.date, because: reason))
+        }
+        return batch
+    }
+
+    /// A decision stays while another import contains its line, or money that it has booked stays.
+    private func planDecisionRemoval(_ upload: GiftImport, count: Int, _ snapshot: Snapshot) async throws -> ImportBatch
+    {
+        var batch = ImportBatch(upload: upload)
+        let list = snapshot.all(
+            LineDecision.byImport,
+            under: DecisionKeys.lines(in: upload.id, of: upload.organization)
+        )
+        let decisions = try await list.collect(limit: count).items.map(\.record)
+        let gifts = try await snapshot.offlineGifts(withIDs: decisions.compactMap(\.gift), of: upload.organization)
+        for stored in decisions where batch.removedSale == nil {
+            var decision = stored
+            decision.appearances.removeAll { $0.upload == upload.id }
+            var reason: KeptMoney.Reason? = decision.appearances.isEmpty ? nil : .otherImport
+            if reason == nil { reason = try await snapshot.reliance(onSaleOf: stored, context) }
+            if reason == nil, stored.gift == nil || !gifts.contains(where: { $0?.id == stored.gift }) {
+                batch.removedDecisions.append(stored)
+                batch.removedSale = stored.createdSale
+                continue
+            }
+            batch.decisions.append(decision)
+            if stored.createdSale != nil, stored.appearances.first?.upload == upload.id, let sale = stored.target {
+                let amount = stored.money.amount
+                batch.upload.keep(KeptMoney(sale, amount: amount, on: stored.date, because: reason ?? .document))
+            }
+        }
+        if decisions.isEmpty {
+            (batch.upload.status, batch.upload.hasDecisions, batch.upload.payments) = (.undone, false, 0)
         }
         return batch
     }
@@ -66,6 +120,7 @@ extension GiftImports {
                 guard let old = stored[id] else { continue }
                 var gift = batch.changed[id]?.new ?? old
                 gift.row = change.oldRow
+                if let amount = change.oldAmount { gift.setAmount(amount) }
                 if change.isVoided { gift.voidedAt = nil }
                 for refund in change.addedRefunds {
                     if let index = gift.refunds.lastIndex(of: refund) { gift.refunds.remove(at: index) }
@@ -88,7 +143,8 @@ extension GiftImports {
         guard upload.status == .done else { return }
         let snapshot = try await context.database.snapshot()
         let refunded = DonorKeys.giftsRefundedByHand(in: upload.id, of: upload.organization)
-        if let gift = try await snapshot.all(OfflineGift.refundedByHand, under: refunded).collect(limit: 1).items.first
+        if context.database.level < .lineDecisions,
+            let gift = try await snapshot.all(OfflineGift.refundedByHand, under: refunded).collect(limit: 1).items.first
         {
             let detail = "You have since recorded a refund of \(gift.record.mention). Remove that refund first."
             throw DomainError(.conflict, "import-changed-since", detail)
@@ -99,6 +155,7 @@ extension GiftImports {
         while let changes = try await pages.nextPage()?.items.map(\.record) {
             let rows = try await snapshot.importedRows(changes.flatMap(\.rows).map(\.digest), of: upload)
             let gifts = try await snapshot.gifts(of: changes, upload, and: rows.values.compactMap(\.source?.gift))
+            try await checkDependents(of: changes, gifts, upload, snapshot)
             for change in changes where change.gift.map({ gifts[$0] != nil }) ?? true {
                 if let gift = (change.replacement ?? change.gift).flatMap({ gifts[$0] }),
                     seenGifts.insert(gift.id).inserted, let event = Self.laterEvent(of: gift, after: change)
@@ -116,8 +173,39 @@ extension GiftImports {
         }
     }
 
+    /// A refund or a replacement cannot pass to another import, so whatever relies on it prevents the undo.
+    private func checkDependents(
+        of changes: [ImportChange],
+        _ gifts: [OfflineGiftID: OfflineGift],
+        _ upload: GiftImport,
+        _ snapshot: Snapshot
+    ) async throws {
+        let changed = changes.compactMap { change -> (change: ImportChange, gift: OfflineGift)? in
+            guard let id = change.gift, gifts[id] != nil,
+                change.replacement != nil || change.oldAmount != nil || !change.addedRefunds.isEmpty
+            else { return nil }
+            return gifts[change.replacement ?? id].map { (change, $0) }
+        }
+        let rows = try await snapshot.importedRows(changed.compactMap(\.gift.row), of: upload)
+        let dependents = try await ImportDependents(of: changed.map(\.gift), rows: rows, in: upload, snapshot, context)
+        let confirmed = (upload.confirmedAt ?? upload.createdAt, upload.id)
+        for (change, gift) in changed {
+            let later = dependents.holders(of: gift, gift.row.flatMap { rows[$0] }).last { id in
+                dependents.imports[id].map { ($0, id) > confirmed } == true
+            }
+            let isUsed = change.replacement != nil && [.deposit, .promise].contains(dependents.reasons[gift.id])
+            guard later != nil || isUsed else { continue }
+            let event =
+                later.map { "listed again by import \($0). Undo that import first." }
+                ?? "deposited or attached to a promise. Correct the gift instead."
+            let detail = "Line \(change.line) cannot be undone: \(gift.mention) has since been \(event)"
+            throw DomainError(.conflict, "import-changed-since", detail)
+        }
+    }
+
     private static func laterEvent(of gift: OfflineGift, after change: ImportChange) -> String? {
         if gift.refunded != change.refunded { return "refunded, or its refund reversed," }
+        if gift.isCorrected, change.replacement != nil || change.oldAmount != nil { return "corrected" }
         if change.replacement != nil { return gift.isVoid ? "voided or replaced" : nil }
         // A gift that staff have voided keeps its row, and stays void.
         return gift.isVoid && !change.isVoided && gift.row == nil && change.oldRow != nil ? "voided or replaced" : nil
@@ -163,7 +251,7 @@ extension OfflineGift {
 }
 
 extension Snapshot {
-    fileprivate func importedRows(
+    func importedRows(
         _ digests: [DonorDigest],
         of upload: GiftImport
     ) async throws -> [DonorDigest: ImportedRow] {

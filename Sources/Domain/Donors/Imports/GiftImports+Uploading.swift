@@ -8,6 +8,8 @@ internal import KVStore
 extension GiftImports {
     /// A user's limit below feature level 4, which has no quotas. A small file counts as one whole part.
     private static let bytesPerDay = 2 << 30
+    /// A remembered notation reveals remembered lines, and leaving those out may change the links between the others.
+    private static let maxAnalyses = 4
 
     /// Stores a file in one commit for each part. The first commit schedules the job that deletes an abandoned upload.
     func stage(
@@ -81,15 +83,32 @@ extension GiftImports {
     }
 
     /// Completes the layout and the preview. The caller stores the links in the same commit.
-    func analyze(_ upload: inout GiftImport) async throws -> ImportLinks {
-        guard let layout = upload.layout else { throw DomainError.invalid("/file", "empty", "must not be empty") }
-        let books = upload.isPlanned ? ImportComparison(upload, context) : nil
-        let analysis = try await ImportAnalysis(layout, in: upload.currency, at: upload.createdAt, against: books) {
-            [upload] in
-            try await visit(upload, layout, $0)
+    ///
+    /// Earlier decisions become answers, and the file is read again with them.
+    ///
+    /// - Parameter shown: The questions that staff have answered. An answer lapses if its proposal has changed.
+    func analyze(
+        _ upload: inout GiftImport,
+        known: KnownLayout? = nil,
+        shown: [Int: ImportPlan.Question] = [:]
+    ) async throws -> ImportLinks {
+        guard var layout = upload.layout else { throw DomainError.invalid("/file", "empty", "must not be empty") }
+        known?.apply(to: &layout)
+        var links = ImportLinks()
+        for _ in 0..<Self.maxAnalyses {
+            let books = upload.isPlanned ? ImportComparison(upload, context) : nil
+            let analysis = try await ImportAnalysis(layout, in: upload.currency, at: upload.createdAt, against: books) {
+                [upload, layout] in
+                try await visit(upload, layout, $0)
+            }
+            (upload.layout, upload.preview, links) = (analysis.layout, analysis.preview, analysis.links)
+            layout = analysis.layout
+            layout.rules = books?.revisedRules ?? layout.rules
+            layout.rules?.removeAnswers(to: shown, changedIn: links.plan.questions)
+            known?.answer(analysis.preview.questions, in: &layout)
+            if layout == analysis.layout { break }
         }
-        (upload.layout, upload.preview) = (analysis.layout, analysis.preview)
-        return analysis.links
+        return links
     }
 
     private func visit(

@@ -3,7 +3,7 @@ package import DomainCore
 internal import DomainEvents
 package import KVStore
 
-/// Imports earlier gifts from CSV text, as offline gifts. No mail is sent.
+/// Imports offline gifts, and payments of invoices and promises, from CSV text.
 package struct GiftImports: Sendable {
     let context: DonorContext
 
@@ -29,13 +29,18 @@ package struct GiftImports: Sendable {
         let cause = try await context.eventForGifts(event, of: organization, in: snapshot)
         let zone = try await snapshot.identity(of: organization)?.profile.timeZone ?? cause.details.timeZone
         let level = context.database.level
-        let rules = level >= .importRules ? ImportRules(timeZone: zone, isPlanned: level >= .importPlans) : nil
+        var rules = level >= .importRules ? ImportRules(timeZone: zone, isPlanned: level >= .importPlans) : nil
+        rules?.keepsDecisions = level >= .lineDecisions
         // Each batch rewrites the import together with the organization's rows.
         let id: GiftImportID = try await context.services.mint(near: Bucket(of: organization))
         var upload = GiftImport(id, to: event, of: organization, in: cause.currency, at: snapshot.timestamp.instant)
         do {
             try await stage(&upload, rules, by: user, nextChunk)
-            let links = try await analyze(&upload)
+            var known: KnownLayout?
+            if let key = KnownLayout.key(of: upload) {
+                known = try await context.database.snapshot().record(KnownLayout.self, at: key)?.record
+            }
+            let links = try await analyze(&upload, known: known)
             let result = try await publish(upload, links, by: user, once: key, answer)
             if result.isReplay { await discardStaged(upload) }
             return result
@@ -159,9 +164,14 @@ package struct GiftImports: Sendable {
                 if let certifiedElsewhere { upload.layout?.rules?.certifiedElsewhere = certifiedElsewhere }
             }
             upload.duplicateOf = try await Self.duplicate(of: upload, txn)
+            if let key = KnownLayout.key(of: upload), let known = upload.layout.flatMap({ KnownLayout($0) }) {
+                txn.put(known, at: key)
+            }
+            if upload.makesDecisions { upload.actor = user }
             upload.preview.removePersonalData()
             if upload.duplicateOf != nil || upload.preview.rows + upload.preview.leftOut == 0 {
                 (upload.status, upload.skipped) = (.done, upload.preview.rows)
+                upload.layout?.rules?.donors = [:]
                 txn.deleteFile(of: upload)
                 try await txn.releaseStorage(at: upload.key)
             } else {
@@ -182,9 +192,11 @@ package struct GiftImports: Sendable {
         guard let seen else { return nil }
         let snapshot = try await context.database.snapshot()
         let found = try await find(id, user, snapshot)
-        guard found.version == seen, found.record.status == .preview, var old = found.record.preview.forecast,
-            try await snapshot.bookVersion(of: found.record.organization) != old.bookVersion
+        guard found.version == seen, found.record.status == .preview, var old = found.record.preview.forecast
         else { return seen }
+        // Sales, deposits and promises do not change the book's version.
+        let version = try await snapshot.contactBook(of: found.record.organization)?.version.rawValue ?? 0
+        guard version != old.bookVersion || old.payments > 0 || found.record.isStatement else { return seen }
         let renewed = try await correct(id, Correction(), by: user)
         old.bookVersion = renewed.record.preview.forecast?.bookVersion ?? 0
         guard renewed.record.preview.forecast == old else {
@@ -232,7 +244,7 @@ package struct GiftImports: Sendable {
         guard total <= OfflineGift.maxTotal - upload.preview.sum else { throw DomainError.offlineTotalLimit }
     }
 
-    /// Starts reversing an import's changes, and deleting its gifts and the contacts that only they needed. Idempotent.
+    /// Starts reversing an import's changes, and deleting what it has added unless something relies on it. Idempotent.
     ///
     /// - Throws: ``DomainError`` `illegal-transition`, `import-running` or `import-changed-since`.
     package func undo(
@@ -248,6 +260,7 @@ package struct GiftImports: Sendable {
             if upload.status == .undoing || upload.status == .undone { return answer(upload) }
             guard upload.status == .done else { throw upload.illegalTransition }
             (upload.status, upload.undoesInAllCauses) = (.undoing, txn.level >= .importPlans)
+            if upload.hasDecisions { upload.actor = user }
             if try await Self.earlierImport(ofSameFile: upload, txn) == id { txn.delete(DonorKeys.file(upload)) }
             let sum = Money(upload.bookedSum, upload.currency)
             try await start(upload, .importUndone, sum, count: upload.booked, by: user, txn)
@@ -266,9 +279,8 @@ package struct GiftImports: Sendable {
     ) async throws {
         let key = DonorKeys.book(of: upload.organization)
         var book = try await txn.record(ContactBook.self, at: key)?.record ?? ContactBook()
-        guard book.activeImport == nil else {
-            throw DomainError(.conflict, "import-running", "Another import is running. Try again when it is done.")
-        }
+        guard book.activeImport == nil else { throw DomainError.importRunning }
+        if upload.actor != nil, book.lineKey == nil { book.lineKey = context.secrets.random(16) }
         book.activeImport = upload.id
         txn.put(book, at: key)
         try txn.schedule(ImportJob(upload), at: Home(of: upload.organization), due: context.services.now)
@@ -285,7 +297,22 @@ package struct GiftImports: Sendable {
     }
 }
 
+extension DomainError {
+    static let importRunning = DomainError(
+        .conflict,
+        "import-running",
+        "Another import is running. Try again when it is done."
+    )
+}
+
 extension GiftImport {
+    /// False for a plain list of gifts, which then costs no digests and no lookups of decisions.
+    fileprivate var makesDecisions: Bool {
+        guard keepsDecisions, let rules = layout?.rules else { return false }
+        return isStatement || !rules.answers.isEmpty || !rules.excludedLines.isEmpty
+            || rules.choices[ImportFilter.Value.possibleRefund.id] != nil
+    }
+
     var illegalTransition: DomainError {
         .illegalTransition(
             from: status.name,

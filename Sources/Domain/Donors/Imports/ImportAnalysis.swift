@@ -26,7 +26,9 @@ struct ImportAnalysis {
         {
             var (classifier, survey) = (RowClassifier(reader), LinkSurvey())
             try await pass { rows in
-                for row in rows { if let reading = classifier.read(row) { survey.note(reading) } }
+                for row in rows {
+                    if let reading = classifier.read(row), !rules.paysForTickets(row.line) { survey.note(reading) }
+                }
             }
             links = try survey.conclude(rules)
         }
@@ -60,7 +62,10 @@ struct ImportAnalysis {
 
     /// A file without donors is possible, but an unknown header is more likely.
     private var missingColumns: String? {
-        let hasDonor = [ImportColumn.name, .firstName, .lastName].contains { layout.columns[$0] != nil }
+        let statement = StatementColumns(layout)
+        let hasDonor =
+            [ImportColumn.name, .firstName, .lastName].contains { layout.columns[$0] != nil }
+            || statement.isStatement && statement.descriptionIndex != nil
         let missing = [
             layout.columns[.amount] == nil ? "the amount" : nil, layout.columns[.date] == nil ? "the date" : nil,
             hasDonor || layout.hasChosenColumns ? nil : "the donor's name",

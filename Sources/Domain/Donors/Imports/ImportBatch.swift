@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainTickets
 internal import KVStore
 
 /// The writes of one commit of an import.
@@ -16,17 +17,36 @@ struct ImportBatch {
     var rows: [DonorDigest: ImportedRow] = [:]
     /// The changes that it makes or, while the import is being undone, reverses.
     var changes: [ImportChange] = []
+    var decisions: [LineDecision] = []
+    var removedDecisions: [LineDecision] = []
+    /// A batch has at most one of each, because each changes records in other partitions.
+    var payment: LinePayment?
+    var removedSale: ReservationID?
+    /// A gift whose line staff have given to another donor.
+    var reassigned: (gift: OfflineGiftID, donor: DonorChoice)?
+    /// The gifts that an undo passes to another import.
+    var heirs: [OfflineGiftID: GiftImportID] = [:]
+    /// The contacts that stay even if they lose their last gift.
+    var keptDonors: Set<DonorID> = []
+
+    /// Deletes a gift, and lets later imports book its row again. ``rows`` must have that row.
+    mutating func remove(_ gift: OfflineGift) {
+        removed.append(gift.id)
+        if let digest = gift.row { rows[digest]?.booked -= 1 }
+    }
 
     /// Returns the import as it is to be stored.
     func write(in txn: Transaction, _ context: DonorContext) async throws -> GiftImport {
         let book = try await DonorBook(of: upload.organization, in: txn, context)
         try await book.update(ids: changed.keys.sorted()) { gift in
             guard let (old, new) = changed[gift.id] else { return }
-            guard gift.refunds == old.refunds, gift.voidedAt == old.voidedAt else { throw Overtaken() }
+            guard gift.payment == old.payment else { throw Overtaken() }
             (gift.row, gift.refunds, gift.voidedAt) = (new.row, new.refunds, new.voidedAt)
+            gift.setAmount(new.money.amount)
         }
-        try await book.remove(ids: removed)
-        let gifts = try await book.add(added)
+        try await passOnGifts(in: book)
+        try await book.remove(ids: removed, keeping: keptDonors)
+        let gifts = try await book.add(added) + reassign(in: book, context)
         try await book.reader.load(restated.compactMap(\.gift.contact) + changes.flatMap(\.donors))
         for (gift, donor) in restated where book.storesRecords {
             // Staff may have moved the gift to somebody else.
@@ -40,17 +60,68 @@ struct ImportBatch {
             for id in changes.flatMap(\.donors) { book[id]?.forget(upload.id) }
             for change in changes { txn.delete(change.key(in: upload)) }
             upload.changeCount -= changes.count
-        } else if upload.isPlanned {
+        } else if upload.isPlanned, upload.status == .running {
             let all = changes + rememberDonors(of: gifts + restated.map(\.gift), in: book)
             for change in all { txn.put(change, at: change.key(in: upload)) }
             upload.changeCount += all.count
         }
+        try await removeSale(in: txn, context)
+        try await writeDecisions(for: &upload, added: gifts, in: book, context)
         try await book.save()
         for (digest, row) in rows.sorted(by: { $0.key.bytes.lexicographicallyPrecedes($1.key.bytes) }) {
             let key = DonorKeys.row(digest, of: upload.organization)
             if row.booked > 0 { txn.put(row, at: key) } else { txn.delete(key) }
         }
         return upload
+    }
+
+    private func passOnGifts(in book: DonorBook) async throws {
+        if heirs.isEmpty { return }
+        for gift in try await book.update(ids: heirs.keys.sorted(), { $0.importID = heirs[$0.id] }) {
+            if let id = gift.contact, book[id]?.importID == upload.id { book[id]?.importID = gift.importID }
+        }
+    }
+
+    private func reassign(in book: DonorBook, _ context: DonorContext) async throws -> [OfflineGift] {
+        guard let (gift, donor) = reassigned else { return [] }
+        let id: DonorID = if let known = donor.id { known } else { try await context.services.ids.mint() }
+        try await book.reader.load([id])
+        if let name = donor.name { book.createContact(id, ContactDetails(name: name), statedAt: book.now) }
+        return try await book.update(ids: [gift]) { ($0.contact, $0.showsName) = (id, false) }
+    }
+
+    private func removeSale(in txn: Transaction, _ context: DonorContext) async throws {
+        guard let id = removedSale, let user = upload.actor,
+            let sale = try await txn.record(OfflineSale.self, at: OfflineSale.key(id, of: upload.organization))?.record
+        else { return }
+        var payment = sale.payment
+        guard payment.refunds.isEmpty, !payment.isVoid else { throw Overtaken() }
+        payment.status = .removed
+        try await context.orders.update(sale, to: payment, by: user, in: txn)
+    }
+
+    private func writeDecisions(
+        for upload: inout GiftImport,
+        added: [OfflineGift],
+        in book: DonorBook,
+        _ context: DonorContext
+    ) async throws {
+        for decision in removedDecisions { try await book.txn.remove(decision) }
+        var all = decisions
+        if let paid = try await payment?.write(for: upload, in: book, context) {
+            all.append(paid)
+            upload.payments += 1
+        } else if payment != nil {
+            upload.unpaid += 1
+        }
+        if all.isEmpty { return }
+        upload.hasDecisions = true
+        let keys = all.map { DecisionKeys.decision($0.id, of: $0.organization) }
+        for (new, old) in zip(all, try await book.reader.snapshot.optionalRecords(LineDecision.self, at: keys)) {
+            var decision = new
+            if let gift = added.first(where: { $0.id == new.gift }) { decision.donor = gift.contact }
+            try await book.txn.save(decision, replacing: old)
+        }
     }
 
     private func rememberDonors(of gifts: [OfflineGift], in book: DonorBook) -> [ImportChange] {

@@ -9,6 +9,8 @@ struct ImportCandidate {
         case refundInFull, void
         /// The row refunds a transaction that is not in its file.
         case deduct
+        /// These only store staff's answer: that the row is left out, or refunds another row of the file.
+        case ignore, confirmRefund
     }
 
     let line: Int
@@ -28,19 +30,34 @@ struct ImportCandidate {
     /// The digest of its content, and then those that imports without rules would have given it.
     let contents: [DonorDigest]
     let answer: ImportAnswer?
-    /// Set if the row is a gift that only resembles it.
-    let sameGift: ImportPlan.Question?
+    let question: ImportPlan.Question?
     let isOwnCharge: Bool
+    /// Nil if the organization or the import has no decisions.
+    let id: LineID?
+    /// The ``ImportLayout/fingerprint``.
+    let layout: UInt64
+    let isInStatement: Bool
+    /// A keyed digest of a statement's ``LineFacts/payer``.
+    let payer: UInt64?
+    /// Replaces the donor that the row names.
+    let assignedDonor: DonorChoice?
+
+    /// The details that find or create the donor of its gift.
+    var details: ContactDetails? {
+        guard let assignedDonor else { return payment.entry.donor }
+        return assignedDonor.name.map { ContactDetails(name: $0) }
+    }
+
+    /// The recorded money that staff have said it is.
+    var confirmedMatch: MoneyReference? { question?.doubt == .probablyKnown && answer == .skip ? question?.match : nil }
+
+    /// Whether it says that some or all of its gift has gone back, or never arrived.
+    var reducesGift: Bool { action != .book || payment.refunded + payment.disputed > 0 || !refunds.isEmpty }
 
     var slots: TransactionSlots.Name? { repeatableID.map { .init(id: $0, event: event) } }
 
     /// A payment that failed may have been repeated in another way, so it resembles nothing.
     var mayResemble: Bool { (action == .book || action == .refundInFull) && !contents.isEmpty && !payment.isFromHMRC }
-
-    /// The key of an ``ImportedRow`` that says that this row is a gift.
-    func alias(of gift: UInt64, _ secrets: any SecretMaker) -> DonorDigest {
-        secrets.donorDigest(of: Array("same \(gift)".utf8), after: contents.first ?? .zero)
-    }
 
     /// The id in a row of this platform's own export.
     var exportedGift: UInt64? { payment.transactionID.flatMap { $0.first == "#" ? UInt64($0.dropFirst()) : nil } }
@@ -61,8 +78,17 @@ struct ImportCandidate {
         private let event: EventID
         private let secrets: any SecretMaker
         private let basicReaders: [ImportRowReader]
+        private let key: LineKey?
+        private let fingerprint: UInt64
 
-        init(_ reader: ImportRowReader, _ plan: ImportPlan, for upload: GiftImport, _ secrets: any SecretMaker) {
+        init(
+            _ reader: ImportRowReader,
+            _ plan: ImportPlan,
+            for upload: GiftImport,
+            _ key: LineKey?,
+            _ secrets: any SecretMaker
+        ) {
+            (self.key, fingerprint) = (upload.keepsDecisions ? key : nil, reader.layout.fingerprint)
             self.reader = reader
             self.plan = plan
             self.secrets = secrets
@@ -95,8 +121,17 @@ struct ImportCandidate {
             }
         }
 
-        func read(_ row: CSVRows.Row, _ reading: RowClassifier.Reading) -> ImportCandidate? {
-            guard let payment = reading.payment, let cells = row.cells, let action = Self.action(reading, payment)
+        /// Returns the identity that the preview has given a row.
+        func plannedID(of row: CSVRows.Row, _ reading: RowClassifier.Reading) -> LineID? {
+            guard let key, row.line < plan.firstUncountedLine ?? .max,
+                let content = reader.content(of: reading, row.cells ?? [])
+            else { return nil }
+            return LineID(digest: key.digest(of: content), occurrence: plan.occurrences[row.line] ?? 0)
+        }
+
+        func read(_ row: CSVRows.Row, _ reading: RowClassifier.Reading, as lineID: LineID?) -> ImportCandidate? {
+            guard let payment = reading.payment, let cells = row.cells,
+                let action = Self.action(reading, payment) ?? (lineID == nil ? nil : answeredAction(reading))
             else { return nil }
             let (rules, fund) = (reader.layout.rules, reader.cell(.fund, cells))
             let event = (fund.isEmpty ? nil : rules?.funds[ImportForecast.Fund.number(of: fund)]) ?? event
@@ -108,6 +143,10 @@ struct ImportCandidate {
                 own.date = payment.writtenDate
                 contents = [digest(own, from: donor, to: event)]
                 contents += misread(cells, own.date, contents, event)
+                if own.donor == nil, let description = payment.description {
+                    // An earlier import may have read the description as the name.
+                    contents.append(digest(own, from: ContactDetails(name: description).identity(secrets), to: event))
+                }
                 for entry in basicReaders.compactMap({ try? $0.basicEntry(cells) }) {
                     let isSameDonor = entry.donor?.name == own.donor?.name && entry.donor?.email == own.donor?.email
                     let isSameGift =
@@ -128,6 +167,9 @@ struct ImportCandidate {
                 rules?.isPlanned == true ? TransactionSlots.key(reading.link.repetition, of: id, in: nil, secrets) : nil
             }
             let question = plan.questions[row.line]
+            let answer = question?.answer(rules) ?? rules?.answers[row.line]
+            let payer = reader.statement.isStatement ? payment.facts.payer : nil
+            let knownDonor = payer.flatMap { plan.donors[importHash($0)] }.map { DonorChoice(id: $0) }
             return ImportCandidate(
                 line: row.line,
                 event: event,
@@ -140,10 +182,26 @@ struct ImportCandidate {
                 repeatableID: gatewayID == nil ? id : nil,
                 isRepeated: reading.link.repetition > 0 || reading.link.sharesID,
                 contents: contents,
-                answer: rules?.answers[row.line],
-                sameGift: question?.doubt == .probablyKnown && question?.answer(rules) == .skip ? question : nil,
-                isOwnCharge: plan.ownCharges.contains(row.line)
+                answer: answer,
+                question: question,
+                isOwnCharge: plan.ownCharges.contains(row.line),
+                id: lineID,
+                layout: fingerprint,
+                isInStatement: reader.statement.isStatement,
+                payer: payer.flatMap { key?.digest(of: $0.utf8) },
+                assignedDonor: (answer == .assign ? question?.donorChoice(rules) : nil) ?? knownDonor
             )
+        }
+
+        private func answeredAction(_ reading: RowClassifier.Reading) -> Action? {
+            guard let rules = reader.layout.rules else { return nil }
+            if rules.excludedLines.contains(reading.line) { return .ignore }
+            if reading.link.isDoubtful { return rules.isRefund(reading.line).map { $0 ? .confirmRefund : .ignore } }
+            switch plan.questions[reading.line]?.answer(rules) {
+            case .deduct: return .confirmRefund
+            case .skip: return .ignore
+            default: return nil
+            }
         }
 
         /// Returns the digest that a row got from an import that read it as Windows-1252, if that is another.

@@ -46,6 +46,8 @@ struct ImportChange: Record, Hashable {
     var rows: [Row] = []
     /// Their earlier details are in their own records, where deleting a donor reaches them.
     var donors: [DonorID] = []
+    /// Set if the gift was corrected in place, which needs ``FeatureLevel/lineDecisions``.
+    var oldAmount: Int64?
     var unknownFields = UnknownFields()
 
     init(line: Int) { self.line = line }
@@ -64,6 +66,7 @@ struct ImportChange: Record, Hashable {
         refunded = try reader.signed(7)
         rows = try reader.records(8)
         donors = try reader.numbers(9).map { DonorID($0) }
+        oldAmount = try reader.signed(ifPresent: 10)
     }
 
     func write(to writer: inout RecordWriter) {
@@ -76,6 +79,15 @@ struct ImportChange: Record, Hashable {
         writer.signed(7, refunded)
         writer.records(8, rows)
         writer.numbers(9, donors.map(\.rawValue))
+        writer.signed(10, oldAmount)
+    }
+}
+
+extension OfflineGift {
+    mutating func setAmount(_ amount: Int64) {
+        var corrected = payment
+        corrected.money = Money(amount, money.currency)
+        setPayment(corrected, at: recordedAt)
     }
 }
 

@@ -5,23 +5,16 @@ internal import KVStore
 
 /// Compares a file with the books, a few thousand rows at a time.
 ///
-///     a charge of this site? ─▶ an id or a row that was imported? ─▶ a gift of the donor that resembles it?
-///           `OwnCharges`            `BatchPlanner`, as a trial                  `SimilarGifts`
+///     a charge of this site? ─▶ a line that was decided or booked? ─▶ money that is recorded or expected?
+///           `OwnCharges`        `LineCounter`, `BatchPlanner` as a trial          `MoneyMatcher`
 ///
-/// The trial is the code that later books the file, so the two agree. Similar gifts are assigned at the end, because
-/// any row may turn out to be one of them by its id.
+/// The trial is the code that later books the file, so the two agree. Matches are assigned at the end, because any row
+/// may turn out to be one of them by its id.
 final class ImportComparison {
-    /// Bounds the memory. Rows beyond it count as new, and the file as too large for the pages.
-    private static let maxProposals = 50_000
+    private typealias Row = (candidate: ImportCandidate, start: CSVRows.Position, net: Int64)
 
-    /// A row that no id has identified, and the gifts that it may be, the likeliest first.
-    private struct Proposal {
-        var question: ImportPlan.Question
-        let gifts: [SimilarGifts.Match]
-        /// After refunds. Nil if the row says that its gift went back in full.
-        let amount: Int64?
-    }
-
+    /// The file's rules, with the answers that earlier decisions give.
+    private(set) var revisedRules: ImportRules?
     private var upload: GiftImport
     private let context: DonorContext
     private var plan = ImportPlan()
@@ -31,30 +24,43 @@ final class ImportComparison {
     private var sample: [[String]] = []
     private var funds: [String: ImportForecast.Fund] = [:]
     private var ownCharges: OwnCharges
-    private var proposals: [Proposal] = []
-    /// What the rows so far have identified: gifts, and copies of imported rows by ``DonorDigest/short``.
-    private var taken: Set<UInt64> = []
+    private var counter: LineCounter
+    private var key: LineKey?
+    private var matcher: MoneyMatcher?
+    private var proposals = ProposalList()
+    /// The copies of imported rows that the rows so far have identified, by ``DonorDigest/short``.
     private var met: [UInt64: Int] = [:]
 
     init(_ upload: GiftImport, _ context: DonorContext) {
         self.upload = upload
         self.context = context
         ownCharges = OwnCharges(of: upload.organization)
+        counter = LineCounter(of: upload.organization)
+    }
+
+    private func begin(_ rowReader: ImportRowReader, _ snapshot: Snapshot) async throws {
+        (upload.layout, start, revisedRules) = (rowReader.layout, rowReader.layout.start, rowReader.layout.rules)
+        let book = try await snapshot.contactBook(of: upload.organization)
+        forecast.bookVersion = book?.version.rawValue ?? 0
+        if upload.keepsDecisions { key = LineKey(book?.record, context.secrets) }
+        reader = ImportCandidate.Reader(rowReader, ImportPlan(), for: upload, key, context.secrets)
+        matcher = MoneyMatcher(upload, hasDecisions: key != nil, context)
     }
 
     func compare(_ rows: [ImportAnalysis.ReadRow], _ rowReader: ImportRowReader) async throws {
         let snapshot = try await context.database.snapshot()
-        if reader == nil {
-            (upload.layout, start) = (rowReader.layout, rowReader.layout.start)
-            reader = ImportCandidate.Reader(rowReader, ImportPlan(), for: upload, context.secrets)
-            forecast.bookVersion = try await snapshot.bookVersion(of: upload.organization)
-        }
+        if reader == nil { try await begin(rowReader, snapshot) }
         guard rows.last?.row.line ?? 0 <= ImportPlan.maxLine else {
             throw DomainError.invalid("/file", "too-many-rows", "must have at most \(ImportPlan.maxLine) lines")
         }
         sample += rows.prefix(ColumnCheck.sampleRows - sample.count).compactMap(\.row.cells)
         let own = try await ownCharges.lines(among: rows, snapshot)
-        var candidates: [(candidate: ImportCandidate, start: CSVRows.Position, net: Int64)] = []
+        var lines = LineCounter.Result()
+        if upload.keepsDecisions { lines = try await counter.identify(rows, rowReader, key, snapshot) }
+        proposals.taken.formUnion(lines.decisions.values.flatMap(\.claims))
+        try await findOrderLines(among: rows, lines, snapshot)
+        var candidates: [Row] = []
+        var refunds: [(question: ImportPlan.Question, line: LineFacts)] = []
         for (row, reading) in rows {
             defer { start = row.end }
             if own.contains(row.line) {
@@ -62,36 +68,131 @@ final class ImportComparison {
                 if reading.outcome == .gift { forecast.ownCharges += 1 }
                 continue
             }
-            if reading.link.isPresumed { ask(.init(.refund, line: row.line, after: start)) }
-            if reading.payment?.isFromHMRC == true,
-                reading.outcome == .gift || upload.layout?.rules?.answers[row.line] != nil
-            {
+            if let decision = lines.decision(of: row.line) {
+                revisedRules?.recall(decision, for: row.line)
+                if lines.doubtful.contains(row.line), reading.outcome == .gift {
+                    ask(.init(.secondPayment, line: row.line, after: start))
+                }
+            }
+            if reading.link.isPresumed, let payment = reading.payment {
+                refunds.append((.init(.refund, line: row.line, after: start), payment.facts))
+            }
+            if reading.payment?.isFromHMRC == true, upload.layout?.rules?.answers[row.line] != nil {
                 ask(.init(.giftAid, line: row.line, after: start))
             }
-            guard let candidate = reader?.read(row, reading) else { continue }
+            guard let candidate = reader?.read(row, reading, as: lines.ids[row.line]) else { continue }
             let net = candidate.payment.entry.amount - reading.deducted
             candidates.append((candidate, start, net))
             if candidate.action == .book { count(net, inFund: rowReader.cell(.fund, row.cells ?? [])) }
         }
-        var trial = try await BatchPlanner(trying: upload, for: candidates.map(\.candidate), met, snapshot, context)
-        var unknown: [Int] = []
-        for (index, (candidate, start, net)) in candidates.enumerated() {
-            let verdict = try await trial.add(candidate)
-            if verdict.standing == .new { unknown.append(index) }
-            note(verdict, of: candidate, after: start, net)
+        try await ask(about: refunds, snapshot)
+        try await runTrial(candidates, lines, snapshot)
+    }
+
+    /// A refund or a bounce that staff have recorded must not be deducted again, from another gift in the file.
+    private func ask(
+        about refunds: [(question: ImportPlan.Question, line: LineFacts)],
+        _ snapshot: Snapshot
+    ) async throws {
+        let recorded =
+            upload.keepsDecisions ? try await matcher?.recordedReturns(like: refunds.map(\.line), snapshot) : nil
+        for (index, refund) in refunds.enumerated() {
+            var question = refund.question
+            if let match = recorded?[index].first { (question.match, question.proposal) = (match, .skip) }
+            ask(question)
+        }
+    }
+
+    private func runTrial(_ candidates: [Row], _ lines: LineCounter.Result, _ snapshot: Snapshot) async throws {
+        var trial = try await BatchPlanner(
+            trying: upload,
+            for: candidates.map(\.candidate),
+            lines.decisions,
+            met,
+            snapshot,
+            context
+        )
+        var unknown: [Row] = []
+        for row in candidates {
+            let verdict = try await trial.add(row.candidate)
+            if verdict.standing == .new, row.candidate.mayResemble { unknown.append(row) }
+            note(verdict, of: row.candidate, after: row.start, row.net)
         }
         for (digest, seen) in trial.metCopies { met[digest.short] = seen }
-        guard proposals.count < Self.maxProposals else { return }
-        let deposits = try await context.depositProvider?.deposits(of: upload.organization, in: snapshot) ?? []
-        let similar = try await SimilarGifts(upload, snapshot, context).find(
-            unknown.map { candidates[$0].candidate },
-            deposits: deposits
-        )
-        for (index, gifts) in zip(unknown, similar) where !gifts.isEmpty {
-            let (candidate, start, net) = candidates[index]
-            let question = ImportPlan.Question(.probablyKnown, line: candidate.line, after: start)
-            proposals.append(Proposal(question: question, gifts: gifts, amount: candidate.action == .book ? net : nil))
+        if proposals.lines.count < ProposalList.maxCount { try await propose(unknown, snapshot) }
+    }
+
+    /// Finds a bank's lines that pay for tickets, but that a word or a refund in the file would reduce or leave out.
+    private func findOrderLines(
+        among rows: [ImportAnalysis.ReadRow],
+        _ lines: LineCounter.Result,
+        _ snapshot: Snapshot
+    ) async throws {
+        guard upload.layout?.rules?.isBank == true else { return }
+        for (row, reading) in rows where !reading.link.refunds.isEmpty || reading.outcome != .gift {
+            guard let payment = reading.payment, !payment.isNegative,
+                revisedRules?.orderLines.count ?? 0 < ImportPlan.maxQuestions
+            else { continue }
+            let isOrder =
+                if let decision = lines.decision(of: row.line) {
+                    decision.target?.kind == .sale
+                } else {
+                    try await matcher?.catalog(from: payment.facts.day, snapshot).hasOrder(like: payment.facts) == true
+                }
+            if isOrder { revisedRules?.orderLines.insert(row.line) }
         }
+    }
+
+    private func propose(_ rows: [Row], _ snapshot: Snapshot) async throws {
+        let known = try await snapshot.knownPayers(rows.compactMap(\.candidate.payer), of: upload.organization)
+        let lines = rows.map { row in
+            var facts = row.candidate.payment.facts
+            facts.content = row.candidate.contents.first
+            facts.knownDonor = row.candidate.payer.flatMap { known[$0]?.donor }
+            return facts
+        }
+        for ((candidate, start, net), matches) in zip(rows, try await matcher?.matches(of: lines, snapshot) ?? []) {
+            var question = ImportPlan.Question(.probablyKnown, line: candidate.line, after: start)
+            let canDecide = candidate.action == .book && candidate.line < counter.firstUncountedLine ?? .max
+            let needsDonor =
+                canDecide && candidate.isInStatement
+                && proposeDonor(in: &question, candidate.payment, candidate.payer.flatMap { known[$0] }, matches.donors)
+            guard needsDonor || !matches.recorded.isEmpty || !matches.due.isEmpty else { continue }
+            let line = ProposalList.Line(
+                question: question,
+                recorded: matches.recorded,
+                due: canDecide ? matches.due : [],
+                day: candidate.payment.entry.date.daysSince1970,
+                amount: candidate.payment.entry.amount,
+                net: candidate.action == .book ? net : nil,
+                needsDonor: needsDonor,
+                answer: candidate.answer
+            )
+            proposals.lines.append(line)
+        }
+    }
+
+    /// Returns whether staff must say whose gift a statement's line is.
+    private func proposeDonor(
+        in question: inout ImportPlan.Question,
+        _ payment: ImportedPayment,
+        _ known: KnownPayer?,
+        _ donors: [Donor]
+    ) -> Bool {
+        let payer = payment.facts.payer.map { importHash($0) } ?? UInt64(question.line)
+        question.payer = payer
+        if let known {
+            if known.isConfirmed, plan.donors.count < ImportPlan.maxQuestions { plan.donors[payer] = known.donor }
+            if plan.donors[payer] == nil { question.donor = known.donor }
+            return question.donor != nil
+        }
+        // Booking the row finds a contact with the same name by itself.
+        let identity = payment.entry.donor?.identity
+        if donors.flatMap(\.records).contains(where: { $0.kind == .contact && $0.details.identity == identity }) {
+            return false
+        }
+        if donors.count == 1 { question.donor = donors[0].id }
+        return !donors.isEmpty || identity == nil && payment.description != nil
     }
 
     private func note(
@@ -100,7 +201,10 @@ final class ImportComparison {
         after start: CSVRows.Position,
         _ net: Int64
     ) {
-        if let gift = verdict.gift { taken.insert(gift) }
+        if let gift = verdict.gift {
+            proposals.taken.insert(MoneyReference(.offlineGift, gift))
+            if candidate.exportedGift != nil { proposals.taken.insert(MoneyReference(.onlineGift, gift)) }
+        }
         switch verdict.standing {
         case .known:
             plan.known.insert(candidate.line)
@@ -113,6 +217,7 @@ final class ImportComparison {
         case .new, .probablyKnown: if candidate.action == .book { forecast.new += 1 }
         }
         guard candidate.action == .book else { return }
+        if candidate.payment.isFromHMRC { ask(.init(.giftAid, line: candidate.line, after: start)) }
         let day = candidate.payment.entry.date
         forecast.days = forecast.days.map { min(day, $0.lowerBound)...max(day, $0.upperBound) } ?? day...day
         guard verdict.standing == .new || candidate.answer == .book else { return }
@@ -135,10 +240,13 @@ final class ImportComparison {
 
     func conclude(_ rowReader: ImportRowReader) async throws -> (ImportPlan, ImportForecast) {
         let snapshot = try await context.database.snapshot()
-        if reader == nil { forecast.bookVersion = try await snapshot.bookVersion(of: upload.organization) }
-        if proposals.count >= Self.maxProposals { forecast.open[.size] = 1 }
+        if reader == nil { try await begin(rowReader, snapshot) }
+        if proposals.lines.count >= ProposalList.maxCount { forecast.open[.size] = 1 }
         forecast.known += forecast.ownCharges
-        assignSimilarGifts()
+        (plan.occurrences, plan.firstUncountedLine) = (counter.occurrences, counter.firstUncountedLine)
+        let isStatement = rowReader.statement.isStatement
+        if isStatement, rowReader.layout.rules?.isBank == nil { forecast.open[.bank] = 1 }
+        for line in proposals.conclude(met: met, isStatement: isStatement) { add(line) }
         try await suggestCauses(snapshot)
         if !rowReader.layout.hasChosenColumns {
             let identity = try await snapshot.identity(of: upload.organization)
@@ -149,40 +257,25 @@ final class ImportComparison {
         return (plan, forecast)
     }
 
-    /// Gives each gift to at most one row, and as many rows as possible a gift. So "all of these are known" never drops
-    /// a second gift, and a gift that the organizer denies one row is offered to the next.
-    private func assignSimilarGifts() {
-        var seen: Set<UInt64> = []
-        for gift in proposals.flatMap(\.gifts) where seen.insert(gift.id).inserted {
-            guard let row = gift.row, met[row, default: 0] > 0 else { continue }
-            met[row, default: 0] -= 1
-            taken.insert(gift.id)
+    private func add(_ line: ProposalList.Line) {
+        var question = line.question
+        if !upload.keepsDecisions {
+            // The earlier format has no proposal, and stores a deposit like an online gift.
+            question.proposal = nil
+            if let match = question.match, !match.kind.isGift { question.match = MoneyReference(.onlineGift, match.id) }
         }
-        let options = proposals.map { $0.gifts.filter { !taken.contains($0.id) } }
-        let answers = proposals.map { $0.question.answer(upload.layout?.rules) }
-        var matching = Matching(options.map { $0.map(\.id) })
-        let order = options.indices.filter { !options[$0].isEmpty && answers[$0] != .book }.map { index in
-            let best = options[index][0]
-            return (rank: best.isSettled ? 0 : answers[index] == .skip ? 1 : 2 + best.distance, index: index)
-        }
-        for (_, index) in order.sorted(by: { ($0.rank, $0.index) < ($1.rank, $1.index) }) {
-            matching.add(index, isFixed: options[index][0].hasSameID)
-        }
-        for (index, proposal) in proposals.enumerated() {
-            let found = options[index].first { answers[index] == .book || matching.rows[$0.id] == index }
-            guard let gift = found else { continue }
-            var question = proposal.question
-            (question.gift, question.isOnline) = (gift.id, gift.isOnline)
-            question.isSettled = options[index][0].isSettled && answers[index] != .book
-            ask(question)
-            if !question.isSettled { forecast.probablyKnown += 1 }
-            guard let amount = proposal.amount else { continue }
-            forecast.new -= 1
-            if question.isSettled { forecast.known += 1 }
-            guard question.answer(upload.layout?.rules) == .skip else { continue }
-            forecast.bookable -= 1
-            forecast.bookableSum -= amount
-        }
+        ask(question)
+        let answer = question.answer(upload.layout?.rules)
+        let isPayment = answer == .pay || answer == nil && question.doubt == .payment
+        let isMatched = question.doubt == .probablyKnown && !isPayment
+        if isPayment { forecast.payments += 1 }
+        if isMatched, !question.isSettled { forecast.probablyKnown += 1 }
+        guard let net = line.net else { return }
+        if isMatched { forecast.new -= 1 }
+        if question.isSettled { forecast.known += 1 }
+        guard answer == .skip || answer == .pay else { return }
+        forecast.bookable -= 1
+        forecast.bookableSum -= net
     }
 
     private func count(_ amount: Int64, inFund cell: String) {
@@ -208,53 +301,15 @@ final class ImportComparison {
     }
 }
 
-/// A bipartite matching of rows and gifts, by augmenting paths (Kuhn). A row that has a gift keeps having one.
-private struct Matching {
-    /// Bounds the search among a donor's equal gifts.
-    private static let maxSteps = 64
-
-    private let options: [[UInt64]]
-    private var fixed: Set<Int> = []
-    /// The row of each gift.
-    private(set) var rows: [UInt64: Int] = [:]
-
-    init(_ options: [[UInt64]]) { self.options = options }
-
-    /// - Parameter isFixed: Whether the row keeps the gift that it gets.
-    mutating func add(_ row: Int, isFixed: Bool) {
-        var visited: Set<UInt64> = []
-        if place(row, &visited), isFixed { fixed.insert(row) }
-    }
-
-    private mutating func place(_ row: Int, _ visited: inout Set<UInt64>) -> Bool {
-        if let free = options[row].first(where: { rows[$0] == nil }) {
-            rows[free] = row
-            return true
-        }
-        for gift in options[row] where visited.count < Self.maxSteps && visited.insert(gift).inserted {
-            guard let holder = rows[gift], !fixed.contains(holder), place(holder, &visited) else { continue }
-            rows[gift] = row
-            return true
-        }
-        return false
-    }
-}
-
 extension GiftImport {
     /// Returns whether an event of the organization can get this import's gifts.
     package func accepts(_ event: Event) -> Bool { event.currency == currency && event.status != .cancelled }
 }
 
-extension DonorContext {
-    fileprivate var depositProvider: (any DepositProvider.Type)? {
-        bookObservers.lazy.compactMap { $0 as? any DepositProvider.Type }.first
-    }
-}
-
 extension Snapshot {
-    /// It changes with every offline gift and donor record.
-    func bookVersion(of organization: OrganizationID) async throws -> UInt64 {
-        try await get(DonorKeys.book(of: organization).bytes)?.version.rawValue ?? 0
+    /// Its version changes with every offline gift and donor record.
+    func contactBook(of organization: OrganizationID) async throws -> Stored<ContactBook>? {
+        try await record(ContactBook.self, at: DonorKeys.book(of: organization))
     }
 }
 

@@ -45,6 +45,8 @@ package struct ImportForecast: Record, Hashable {
     package internal(set) var ownCharges = 0
     /// The known rows that add a refund to their gift.
     package internal(set) var refunding = 0
+    /// The new rows that pay an invoice or a promise, or may do so.
+    package internal(set) var payments = 0
     /// The gifts that confirming it now would add, without replacements.
     package internal(set) var bookable = 0
     package internal(set) var bookableSum: Int64 = 0
@@ -70,10 +72,14 @@ package struct ImportForecast: Record, Hashable {
         return switch doubt {
         case .columns: misfit ?? "A column did not fit its values."
         case .funds: "The file names funds. Which cause gets each of them?"
-        case .probablyKnown: "Probably in the books already, as a gift or a deposit: \(rows)."
+        case .probablyKnown: "Probably in the books already, as a gift, a payment or a deposit: \(rows)."
         case .replacing: "Would void a gift that an earlier import has booked: \(rows)."
         case .refund: "Money that went out to a donor, which may or may not be a refund: \(rows)."
         case .giftAid: "Money from HMRC, which may be the payment of a Gift Aid claim: \(rows)."
+        case .bank: "Is this file a statement of your organization's bank account?"
+        case .payment: "May pay an invoice or a promise: \(rows)."
+        case .donor: "From a payer whose donor is not known yet: \(rows)."
+        case .secondPayment: "Equal to an imported line, but with another balance: \(rows)."
         case .size: "More than \(ImportPlan.maxQuestions) rows resemble or change earlier gifts. Divide the file."
         }
     }
@@ -92,6 +98,7 @@ package struct ImportForecast: Record, Hashable {
         questioned = try reader.tally(12)
         misfit = try reader.text(ifPresent: 13)
         bookVersion = try reader.number(14)
+        payments = try reader.tally(15)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -105,6 +112,7 @@ package struct ImportForecast: Record, Hashable {
         writer.tally(12, questioned)
         writer.text(13, misfit)
         writer.number(14, bookVersion)
+        writer.tally(15, payments)
     }
 }
 

@@ -34,7 +34,8 @@ package struct ImportLayout: Record, Hashable {
     /// The indexes of the columns that have no effect.
     package var unusedColumns: [Int] {
         let used = Set(columns.values).union(rules?.filters.map(\.column) ?? [])
-        return headers.indices.filter { !used.contains($0) }
+        let description = StatementColumns(self).descriptionIndex
+        return headers.indices.filter { !used.contains($0) && $0 != description }
     }
 
     package func title(ofColumn index: Int) -> String {

@@ -49,7 +49,7 @@ struct ImportLinks: Record, Hashable {
         /// Of a refund: the line of its gift, and whether it takes an answer to deduct it.
         var giftLine = 0
         var isDoubtful = false
-        /// Whether only its donor and amount say that it is one. It is deducted unless an answer denies it.
+        /// Whether only its donor and amount say that it is one. See ``ImportRules/isPresumedRefund(_:)``.
         var isPresumed = false
         /// Of a failed or returned payment: whether a gift has its id, or its donor, day and amount.
         /// Of the first gift with an id: whether a later one has it.

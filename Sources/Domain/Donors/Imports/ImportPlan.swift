@@ -9,7 +9,7 @@ extension FeatureLevel {
 /// What a row is to the books.
 package enum ImportStanding: String, Sendable, CaseIterable {
     case new, known
-    /// A gift has its donor and amount, and about its day.
+    /// Recorded money has its amount, and about its day.
     case probablyKnown = "probably-known"
     /// It contradicts the gift that has its id, or says that a gift was never paid.
     case replacing
@@ -19,6 +19,12 @@ package enum ImportStanding: String, Sendable, CaseIterable {
 package enum ImportAnswer: UInt64, Hashable, Sendable, CaseIterable {
     case skip = 1
     case book, replace, deduct
+    /// It pays the proposed invoice or promise.
+    case pay
+    /// It is a gift from the proposed or named donor.
+    case assign
+    /// These two end the question: they untick the row, or make it a new line.
+    case ignore, separate
 
     package var name: String { "\(self)" }
 }
@@ -27,19 +33,24 @@ package enum ImportAnswer: UInt64, Hashable, Sendable, CaseIterable {
 package enum ImportDoubt: UInt64, Hashable, Sendable, CaseIterable {
     case columns = 1
     case funds, probablyKnown, replacing, refund, size, giftAid
+    case bank, payment, donor, secondPayment
 
     /// In the order in which their rows are listed.
-    package static let ofRows: [ImportDoubt] = [.probablyKnown, .replacing, .refund, .giftAid]
+    package static let ofRows: [ImportDoubt] = [
+        .probablyKnown, .replacing, .refund, .giftAid, .payment, .donor, .secondPayment,
+    ]
 
     package var name: String { "\(self)" }
 
-    /// The first one applies if the API confirms without an answer.
+    /// The answers that all of its rows accept. The first one applies if the API confirms without an answer.
     package var choices: [ImportAnswer] {
         switch self {
         case .probablyKnown, .giftAid: [.book, .skip]
         case .replacing: [.replace, .skip, .book]
         case .refund: [.deduct, .skip]
-        case .columns, .funds, .size: []
+        case .payment, .donor: [.book, .ignore]
+        case .secondPayment: [.skip, .separate]
+        case .columns, .funds, .size, .bank: []
         }
     }
 }
@@ -54,30 +65,60 @@ struct ImportPlan: Record, Hashable {
         /// Reading from here leads to the row.
         let start: CSVRows.Position
         let line: Int
-        let doubt: ImportDoubt
-        /// The gift or the deposit that the row resembles, or the gift that it replaces.
-        var gift: UInt64?
-        /// Also true for a deposit: a row changes neither.
-        var isOnline = false
+        var doubt: ImportDoubt
+        /// The recorded money that the row resembles, or the gift that it replaces.
+        var match: MoneyReference?
         /// Whether its id, or an answer in an earlier import, says that the row is that gift.
         var isSettled = false
+        /// The members below need ``FeatureLevel/lineDecisions``. This is the likely answer, if there is one.
+        var proposal: ImportAnswer?
+        /// The invoice or promise that the row may pay, and the part of the row that is due.
+        var due: MoneyReference?
+        var dueAmount: Int64 = 0
+        /// The donor who may be its payer.
+        var donor: DonorID?
+        /// Groups the lines of one payer. Only a statement's new lines have one.
+        var payer: UInt64?
         var unknownFields = UnknownFields()
 
         init(_ doubt: ImportDoubt, line: Int, after start: CSVRows.Position, gift: UInt64? = nil) {
-            (self.doubt, self.line, self.start, self.gift) = (doubt, line, start, gift)
+            (self.doubt, self.line, self.start) = (doubt, line, start)
+            match = gift.map { MoneyReference(.offlineGift, $0) }
+        }
+
+        func choices(_ rules: ImportRules?) -> [ImportAnswer] {
+            var choices = doubt.choices
+            if doubt == .probablyKnown, rules?.keepsDecisions == true { choices.append(.ignore) }
+            if donorChoice(rules) != nil { choices.insert(.assign, at: 0) }
+            if dueAmount > 0 { choices.insert(.pay, at: 0) }
+            return choices
+        }
+
+        /// The donor that the answer `assign` means.
+        func donorChoice(_ rules: ImportRules?) -> DonorChoice? {
+            payer.flatMap { rules?.donors[$0] } ?? donor.map { DonorChoice(id: $0) }
         }
 
         func answer(_ rules: ImportRules?) -> ImportAnswer? {
-            isSettled ? .skip : rules?.answers[line].flatMap { doubt.choices.contains($0) ? $0 : nil }
+            if isSettled { return .skip }
+            if let given = rules?.answers[line], choices(rules).contains(given) { return given }
+            return doubt == .donor && payer.flatMap { rules?.donors[$0] } != nil ? .assign : nil
         }
 
         init(from reader: inout RecordReader) throws(RecordError) {
             start = CSVRows.Position(offset: try reader.tally(1), line: try reader.tally(2))
             line = try reader.tally(3)
             doubt = try reader.choice(4)
-            gift = try reader.number(ifPresent: 5)
-            isOnline = try reader.flag(ifPresent: 6) ?? false
+            let id = try reader.number(ifPresent: 5)
+            let giftKind: MoneyReference.Kind = try reader.flag(ifPresent: 6) == true ? .onlineGift : .offlineGift
             isSettled = try reader.flag(ifPresent: 7) ?? false
+            let kind: MoneyReference.Kind? = try reader.choice(ifPresent: 8)
+            match = id.map { MoneyReference(kind ?? giftKind, $0) }
+            proposal = try reader.choice(ifPresent: 9)
+            due = try reader.record(ifPresent: 10)
+            dueAmount = try reader.signed(ifPresent: 11) ?? 0
+            donor = try reader.id(ifPresent: 12)
+            payer = try reader.number(ifPresent: 13)
         }
 
         func write(to writer: inout RecordWriter) {
@@ -85,9 +126,15 @@ struct ImportPlan: Record, Hashable {
             writer.tally(2, start.line)
             writer.tally(3, line)
             writer.choice(4, doubt)
-            writer.number(5, gift)
-            writer.flag(6, isOnline ? true : nil)
+            writer.number(5, match?.id)
+            writer.flag(6, match == nil || match?.kind == .offlineGift ? nil : true)
             writer.flag(7, isSettled ? true : nil)
+            writer.choice(8, match?.kind.isGift == false ? match?.kind : nil)
+            writer.choice(9, proposal)
+            writer.record(10, due)
+            writer.signed(11, dueAmount == 0 ? nil : dueAmount)
+            writer.id(12, donor)
+            writer.number(13, payer)
         }
     }
 
@@ -108,21 +155,40 @@ struct ImportPlan: Record, Hashable {
     var known = Lines()
     /// The charges that this site has made. Nothing says which gift one of them is, or whether it is one.
     var ownCharges = Lines()
+    /// The results of ``LineCounter``.
+    var occurrences: [Int: Int] = [:]
+    var firstUncountedLine: Int?
+    /// The donors that earlier decisions have established, by ``Question/payer``.
+    var donors: [UInt64: DonorID] = [:]
     var unknownFields = UnknownFields()
 
     init() {}
 
-    var isEmpty: Bool { questions.isEmpty && known.bytes.isEmpty && ownCharges.bytes.isEmpty }
+    var isEmpty: Bool {
+        questions.isEmpty && known.bytes.isEmpty && ownCharges.bytes.isEmpty && occurrences.isEmpty && donors.isEmpty
+    }
 
     init(from reader: inout RecordReader) throws(RecordError) {
         for question in try reader.records(1, as: Question.self) { questions[question.line] = question }
         known.bytes = try reader.bytes(2)
         ownCharges.bytes = try reader.bytes(3)
+        for (line, occurrence) in zip(try reader.numbers(4), try reader.numbers(5)) {
+            occurrences[Int(clamping: line)] = Int(clamping: occurrence)
+        }
+        firstUncountedLine = try reader.number(ifPresent: 6).map { Int(clamping: $0) }
+        for (payer, donor) in zip(try reader.numbers(7), try reader.numbers(8)) { donors[payer] = DonorID(donor) }
     }
 
     func write(to writer: inout RecordWriter) {
         writer.records(1, questions.values.sorted { $0.line < $1.line })
         writer.bytes(2, known.bytes)
         writer.bytes(3, ownCharges.bytes)
+        let repeated = occurrences.sorted { $0.key < $1.key }
+        writer.numbers(4, repeated.map { UInt64($0.key) })
+        writer.numbers(5, repeated.map { UInt64($0.value) })
+        writer.number(6, firstUncountedLine.map { UInt64($0) })
+        let payers = donors.sorted { $0.key < $1.key }
+        writer.numbers(7, payers.map(\.key))
+        writer.numbers(8, payers.map(\.value.rawValue))
     }
 }

@@ -7,7 +7,7 @@ struct ImportedPayment {
     /// Its amount is positive, and before refunds.
     var entry: OfflineGiftEntry
     var isNegative = false
-    /// Whether the amount is in a column for money that went out. A minus sign, in contrast, may be a slip.
+    /// Whether a debit column or a bank says that the money went out. Any other minus sign may be a slip.
     var isDebit = false
     /// The day before any conversion between zones.
     let writtenDate: CalendarDate
@@ -19,9 +19,15 @@ struct ImportedPayment {
     var refundDate: CalendarDate?
     /// Whether the amount is the gift that was added to a purchase.
     var isGiftPart = false
+    /// A bank's text about the payer and the purpose. It is never stored.
+    var description: String?
+    /// The account's running balance.
+    var balance: Int64?
 
     /// The books get a Gift Aid payment from its claim.
-    var isFromHMRC: Bool { !isNegative && entry.donor?.name.utf8.starts(with: "hmrc".utf8) { $0 | 0x20 == $1 } == true }
+    var isFromHMRC: Bool {
+        !isNegative && (entry.donor?.name ?? description)?.utf8.starts(with: "hmrc".utf8) { $0 | 0x20 == $1 } == true
+    }
 
     init(_ entry: OfflineGiftEntry, writtenDate: CalendarDate) {
         self.entry = entry
@@ -41,10 +47,11 @@ extension ImportRowReader {
         let part = try optionalAmount(.giftPart, cells)
         let written = try date(dateCell(.date, cells))
         let reference = [.reference, .chequeNumber, .transactionId].lazy.map { cell($0, cells) }.first { !$0.isEmpty }
+        let isBank = layout.rules?.isBank == true
         var entry = OfflineGiftEntry(
             amount: part > 0 ? part : total,
             date: localDay(written, cells),
-            method: Self.method(cell(.method, cells)),
+            method: isBank ? .transfer : Self.method(cell(.method, cells)),
             donor: try details(cells),
             reference: try text(.reference, reference ?? "", limit: OfflineGift.referenceCharacters),
             note: try text(.note, cell(.note, cells), limit: OfflineGift.noteCharacters)
@@ -52,7 +59,10 @@ extension ImportRowReader {
         if part == 0 { entry.terms = try terms(cells) }
         var payment = ImportedPayment(entry, writtenDate: written)
         (payment.isNegative, payment.isGiftPart) = (isNegative || isDebit, part > 0)
-        payment.isDebit = isDebit
+        payment.isDebit = isDebit || isNegative && isBank
+        let (description, balance) = (statement.description(in: cells), statement.balance(in: cells))
+        if !description.isEmpty { payment.description = String(description.unicodeScalars.prefix(500)) }
+        if !balance.isEmpty { payment.balance = roughAmount(balance) }
         payment.transactionID = Self.identifier(cell(.transactionId, cells))
         payment.relatedID = Self.identifier(cell(.relatedTransactionId, cells))
         payment.refunded = try optionalAmount(.refunded, cells)

@@ -14,6 +14,7 @@ struct ImportRowReader {
 
     let layout: ImportLayout
     let currency: Currency
+    let statement: StatementColumns
     /// The time of the upload.
     let now: Instant
     private let thisYear: Int
@@ -35,6 +36,7 @@ struct ImportRowReader {
         self.layout = layout
         self.currency = currency
         self.now = now
+        statement = StatementColumns(layout)
         thisYear = now.utcDay.year
         indexes = [nil] + ImportColumn.allCases.map { layout.columns[$0] }
         let title = { (column: ImportColumn) in layout.columns[column].map { layout.headers[$0] } ?? "" }

@@ -31,9 +31,34 @@ package struct ImportRules: Record, Hashable {
     var asksFirst = false
     /// Whether the gifts got tax receipts, or were claimed for Gift Aid, elsewhere. Nil if nobody has said.
     package internal(set) var certifiedElsewhere: Bool?
+    /// Whether it was uploaded at ``FeatureLevel/lineDecisions``. Only then can the members below be set.
+    var keepsDecisions = false
+    /// Whether the file is a statement of the organization's bank account. Nil if nobody has said.
+    package internal(set) var isBank: Bool?
+    /// The lines that staff have ticked again, whatever earlier imports have decided.
+    var retickedLines: Set<Int> = []
+    /// The lines that staff have said are further payments, although they equal a decided line.
+    var separateLines: Set<Int> = []
+    /// The lines that match an order. A word such as `invoice` does not leave them out.
+    var orderLines: Set<Int> = []
+    /// By ``ImportPlan/Question/payer``, until the import is done.
+    var donors: [UInt64: DonorChoice] = [:]
     package var unknownFields = UnknownFields()
 
     init(timeZone: String?, isPlanned: Bool = false) { (self.timeZone, self.isPlanned) = (timeZone, isPlanned) }
+
+    /// Returns whether money that went out to a donor is a refund, or nil if nobody has said.
+    func isRefund(_ line: Int) -> Bool? {
+        keepsDecisions && answers[line] == .deduct ? true : choices[ImportFilter.Value.possibleRefund.id]
+    }
+
+    /// A bank's line is deducted only if an answer confirms it, and another row unless an answer denies it.
+    func isPresumedRefund(_ line: Int) -> Bool { isBank == true ? answers[line] == .deduct : answers[line] != .skip }
+
+    /// No other line is deducted from such a line as a refund.
+    func paysForTickets(_ line: Int) -> Bool {
+        orderLines.contains(line) && answers[line] != .book && answers[line] != .assign
+    }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         filters = try reader.records(1)
@@ -51,6 +76,14 @@ package struct ImportRules: Record, Hashable {
         }
         asksFirst = try reader.flag(ifPresent: 13) ?? false
         certifiedElsewhere = try reader.flag(ifPresent: 14)
+        keepsDecisions = try reader.flag(ifPresent: 15) ?? false
+        isBank = try reader.flag(ifPresent: 16)
+        retickedLines = Set(try reader.numbers(17).map { Int(clamping: $0) })
+        separateLines = Set(try reader.numbers(18).map { Int(clamping: $0) })
+        orderLines = Set(try reader.numbers(19).map { Int(clamping: $0) })
+        for (payer, donor) in zip(try reader.numbers(20), try reader.records(21, as: DonorChoice.self)) {
+            donors[payer] = donor
+        }
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -69,6 +102,14 @@ package struct ImportRules: Record, Hashable {
         writer.records(12, chosen.map { DonorReference($0.value) })
         writer.flag(13, asksFirst ? true : nil)
         writer.flag(14, certifiedElsewhere)
+        writer.flag(15, keepsDecisions ? true : nil)
+        writer.flag(16, isBank)
+        writer.numbers(17, retickedLines.sorted().map { UInt64($0) })
+        writer.numbers(18, separateLines.sorted().map { UInt64($0) })
+        writer.numbers(19, orderLines.sorted().map { UInt64($0) })
+        let named = donors.sorted { $0.key < $1.key }
+        writer.numbers(20, named.map(\.key))
+        writer.records(21, named.map(\.value))
     }
 }
 

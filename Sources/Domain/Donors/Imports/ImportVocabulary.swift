@@ -114,6 +114,8 @@ enum ImportVocabulary {
 }
 
 /// A 64-bit FNV-1a hash that links the rows and values of one organization's files. It is persisted.
-func importHash(_ text: String) -> UInt64 {
-    text.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+func importHash(_ text: String) -> UInt64 { importHash(bytes: text.utf8) }
+
+func importHash(bytes: some Sequence<UInt8>) -> UInt64 {
+    bytes.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
 }

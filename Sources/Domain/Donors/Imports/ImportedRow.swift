@@ -1,3 +1,4 @@
+internal import DomainAccounts
 internal import DomainCore
 
 /// How often imports have booked a row. Its key is a digest of the event and the row's transaction id or, without one, of
@@ -5,8 +6,6 @@ internal import DomainCore
 ///
 /// A file books its n-th copy of a row only if fewer than n are booked. So two equal gifts in one file are two gifts,
 /// while a file that was corrected, extended or saved in another way adds only what is new.
-///
-/// A row that the organizer has said is some other gift has the key ``ImportCandidate/alias(of:_:)``.
 struct ImportedRow: Record, Hashable {
     /// What the last file said about a transaction. The gift cannot tell, because staff may have changed its donor.
     struct Source: Record, Hashable {
@@ -17,6 +16,8 @@ struct ImportedRow: Record, Hashable {
         var refunds: [ImportLinks.Refund] = []
         /// Only for a gateway's id. Staff may have moved the gift since.
         var event: EventID?
+        /// Nil below ``FeatureLevel/lineDecisions``. Staff may have corrected the gift's amount since.
+        var amount: Int64?
         var unknownFields = UnknownFields()
 
         init(gift: OfflineGiftID, donor: DonorDigest, writtenDate: CalendarDate) {
@@ -31,6 +32,7 @@ struct ImportedRow: Record, Hashable {
             writtenDate = try reader.day(3)
             refunds = try reader.records(4)
             event = try reader.id(ifPresent: 5)
+            amount = try reader.signed(ifPresent: 6)
         }
 
         func write(to writer: inout RecordWriter) {
@@ -39,8 +41,17 @@ struct ImportedRow: Record, Hashable {
             writer.text(3, writtenDate.description)
             writer.records(4, refunds)
             writer.id(5, event)
+            writer.signed(6, amount)
         }
     }
+
+    /// An import whose file has the row. It may have been undone since.
+    struct Holder: Hashable {
+        let upload: GiftImportID
+        let copies: Int
+    }
+
+    private static let maxHolders = 24
 
     /// For a transaction id, see ``TransactionSlots``.
     var booked = 0
@@ -49,9 +60,26 @@ struct ImportedRow: Record, Hashable {
     private var seen = 0
     /// Only a row with a transaction id has one.
     var source: Source?
+    /// These two need ``FeatureLevel/lineDecisions``. This is the latest gift of a row without a transaction id.
+    var gift: OfflineGiftID?
+    var holders: [Holder] = []
     var unknownFields = UnknownFields()
 
     init(_ id: GiftImportID) { lastImport = id }
+
+    /// The key under which an import without ``LineDecision`` records that a row is some recorded money.
+    static func aliasKey(of content: DonorDigest, for money: UInt64, _ secrets: any SecretMaker) -> DonorDigest {
+        secrets.donorDigest(of: Array("same \(money)".utf8), after: content)
+    }
+
+    var allHolders: [Holder] { source == nil ? holders + [Holder(upload: lastImport, copies: seen)] : holders }
+
+    /// Records that an import has found the row booked. Call it before ``meet(in:)``, which replaces the last import.
+    mutating func hold(by id: GiftImportID) {
+        guard allHolders.last?.upload != id else { return }
+        holders = source == nil ? allHolders : holders + [Holder(upload: id, copies: 1)]
+        if holders.count > Self.maxHolders { holders.remove(at: Self.maxHolders / 2) }
+    }
 
     /// Whether a copy is booked that the import has not met yet.
     func hasCopy(for id: GiftImportID) -> Bool { booked > copies(metBy: id) }
@@ -76,6 +104,10 @@ struct ImportedRow: Record, Hashable {
         lastImport = try reader.id(2)
         seen = try reader.tally(3)
         source = try reader.record(ifPresent: 4)
+        gift = try reader.id(ifPresent: 5)
+        holders = zip(try reader.numbers(6), try reader.numbers(7)).map {
+            Holder(upload: GiftImportID($0), copies: Int(clamping: $1))
+        }
     }
 
     func write(to writer: inout RecordWriter) {
@@ -83,5 +115,8 @@ struct ImportedRow: Record, Hashable {
         writer.id(2, lastImport)
         writer.tally(3, seen)
         writer.record(4, source)
+        writer.id(5, gift)
+        writer.numbers(6, holders.map(\.upload.rawValue))
+        writer.numbers(7, holders.map { UInt64($0.copies) })
     }
 }

@@ -86,7 +86,6 @@ struct LinkSurvey {
     }
 
     private mutating func linkRefunds(_ rules: ImportRules) throws {
-        let deductsDoubtful = rules.choices[ImportFilter.Value.possibleRefund.id] == true
         let wanted = Set(refunds.flatMap { [$0.relatedID, $0.row.id, $0.row.donor] }).subtracting([0])
         var indexes: [UInt64: [Int]] = [:]
         for (index, payment) in payments.enumerated() where payment.role != .unpaid {
@@ -102,14 +101,16 @@ struct LinkSurvey {
                 continue
             }
             let gift = payments[index]
-            let isDoubtful =
-                row.role == .outgoing && gift.role == .gift && (refund.hasUnknownValue || gift.amount != row.amount)
+            let isUnexplained = row.role == .outgoing && gift.role == .gift
+            // Each line of a bank gets its own question.
+            let isBank = rules.isBank == true
+            let isDoubtful = isUnexplained && !isBank && (refund.hasUnknownValue || gift.amount != row.amount)
             links[row.line].giftLine = gift.line
             links[row.line].isDoubtful = isDoubtful
             let isPresumed =
-                rules.isPlanned && row.role == .outgoing && gift.role == .gift && named == nil && !isDoubtful
+                rules.isPlanned && isUnexplained && (named == nil || isBank) && !isDoubtful
             links[row.line].isPresumed = isPresumed
-            if isPresumed ? rules.answers[row.line] != .skip : !isDoubtful || deductsDoubtful {
+            if isPresumed ? rules.isPresumedRefund(row.line) : !isDoubtful || rules.isRefund(row.line) == true {
                 payments[index].remaining -= row.amount
                 links[gift.line].refunds.append(refund.refund)
             }

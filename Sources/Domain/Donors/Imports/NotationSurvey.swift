@@ -72,7 +72,8 @@ struct NotationSurvey {
                     .map { ImportPreview.Choice(answer: order.name, meaning: $0.description) }
             }
             questions.append(.init(topic: .dateOrder, line: disputed.line, value: disputed.text, choices: choices))
-        } else if !disputedDates.isEmpty {
+        } else if !disputedDates.isEmpty || orders.count == 1 && reader.statement.isStatement {
+            // A bank's next statement may have only ambiguous dates.
             layout.dateOrder = orders.first
         }
         let proven = provenMarks.count == 1 ? provenMarks.first : nil

@@ -107,6 +107,7 @@ struct RowClassifier {
             let found = cache[index][cell] ?? filter.value(of: cell)
             if cache[index].count < 64, cell.utf8.count <= 200 { cache[index].updateValue(found, forKey: cell) }
             guard var value = found else { continue }
+            if filter.kind == .text, rules.orderLines.contains(reading.line) { continue }
             if let payment = reading.payment {
                 // The purchase is not in the amount, and the refund is known.
                 if payment.isGiftPart, filter.kind == .text || value.meaning == .other { continue }
@@ -213,10 +214,10 @@ struct RowClassifier {
         if reading.link.isDoubtful {
             reading.values.append(.possibleRefund)
             reading.unknown = [.possibleRefund]
-            guard let isRefund = rules.choices[ImportFilter.Value.possibleRefund.id] else { return .undecided }
+            guard let isRefund = rules.isRefund(reading.line) else { return .undecided }
             if !isRefund { return .leftOut("The money went out.") }
         }
-        if reading.link.isPresumed, rules.answers[reading.line] == .skip { return .leftOut("The money went out.") }
+        if reading.link.isPresumed, !rules.isPresumedRefund(reading.line) { return .leftOut("The money went out.") }
         if reading.link.giftLine > 0 {
             return .leftOut("It is deducted from line \(reading.link.giftLine), as a refund.")
         }

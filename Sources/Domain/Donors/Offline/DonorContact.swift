@@ -61,6 +61,8 @@ struct ContactBook: Record {
     var activeImport: GiftImportID?
     /// The first day of the organization's books. It is stored here because every writer of gifts reads this record.
     var firstDay: CalendarDate?
+    /// See ``LineKey``.
+    var lineKey: [UInt8]?
     var unknownFields = UnknownFields()
 
     init() {}
@@ -68,11 +70,13 @@ struct ContactBook: Record {
     init(from reader: inout RecordReader) throws(RecordError) {
         activeImport = try reader.id(ifPresent: 1)
         firstDay = try reader.text(ifPresent: 5).flatMap { CalendarDate($0) }
+        lineKey = try reader.bytes(ifPresent: 6)
     }
 
     func write(to writer: inout RecordWriter) {
         writer.id(1, activeImport)
         writer.text(5, firstDay?.description)
+        writer.bytes(6, lineKey)
     }
 }
 

@@ -40,7 +40,7 @@ package struct OfflineGift: Record, Hashable {
     package internal(set) var importID: GiftImportID?
     /// Whether it got a tax receipt, or was claimed for Gift Aid, before its import. Nil if nobody has said.
     package internal(set) var certifiedElsewhere: Bool?
-    /// The key of its ``ImportedRow``.
+    /// The key of its ``ImportedRow``, or zero if only a ``LineDecision`` identifies its line.
     var row: DonorDigest?
     package internal(set) var refunds: [OfflineRefund]
     /// Whether the cause's public pages may show the donor's name.

@@ -117,7 +117,9 @@ package struct OfflineGifts: Sendable {
             try terms.checkPostmark(receivedOn: old.date, at: txn.level)
             if old.isVoid { throw DomainError(.conflict, "not-paid", "A void gift cannot be changed.") }
             let book = try await DonorBook(of: organization, in: txn, context)
-            guard let gift = try await book.update(ids: [id], { $0.terms = terms }).first else {
+            let isMarked = old.isCorrected || txn.level >= .paymentMovements
+            guard let gift = try await book.update(ids: [id], { ($0.terms, $0.isCorrected) = (terms, isMarked) }).first
+            else {
                 throw DomainError.notFound
             }
             try await book.save()

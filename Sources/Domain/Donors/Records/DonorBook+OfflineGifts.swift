@@ -53,12 +53,17 @@ extension DonorBook {
     }
 
     /// Removes imported gifts, and the contacts that their import created if they have no gift left.
+    ///
+    /// - Parameter kept: Contacts that stay in any case, as do those whose details staff have entered.
     @discardableResult
-    func remove(ids: [OfflineGiftID]) async throws -> [OfflineGift] {
+    func remove(ids: [OfflineGiftID], keeping kept: Set<DonorID>) async throws -> [OfflineGift] {
         let found = try await gifts(ids)
         for gift in found {
             replace(gift.id, gift, with: nil)
             guard let contact = gift.contact.flatMap({ self[$0] }), contact.importID != nil else { continue }
+            // An import dates an address at the start of its gift's day, so any other time means a form.
+            let hasTypedAddress = contact.addressAt?.milliseconds.isMultiple(of: 86_400_000) == false
+            if kept.contains(contact.id) || hasTypedAddress { continue }
             if contact.giftCount == 0, contact.importID == gift.importID { delete(contact.id) }
         }
         return found

@@ -103,7 +103,10 @@ extension DonorDirectory {
             try await book.prepare([donor])
             guard let share = found.share else {
                 // The new donor has not agreed to be named in public.
-                try await book.update(ids: [OfflineGiftID(gift)]) { ($0.contact, $0.showsName) = (id, false) }
+                try await book.update(ids: [OfflineGiftID(gift)]) { gift in
+                    (gift.contact, gift.showsName) = (id, false)
+                    if book.txn.level >= .paymentMovements { gift.isCorrected = true }
+                }
                 return true
             }
             let old = try await book.txn.record(MovedGift.self, at: MovedGift.key(share.leg.transfer, of: organization))

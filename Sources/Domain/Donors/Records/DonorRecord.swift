@@ -24,7 +24,7 @@ package struct DonorRecord: Record, Hashable {
     package internal(set) var giftCount = 0
     /// Their sums, less refunds.
     package internal(set) var given = DonorSums()
-    /// The import that created it, which also deletes it if it is undone.
+    /// The import that created it, which also deletes it if it is undone. Nil once staff have corrected it.
     var importID: GiftImportID?
     /// What later imports have replaced, oldest first, for undoing them.
     var revisions: [DonorRevision] = []
@@ -81,6 +81,7 @@ package struct DonorRecord: Record, Hashable {
     mutating func correct(_ shown: ContactDetails, to new: ContactDetails, at now: Instant) {
         // No undo may bring back, and no record keep, an address that staff have removed.
         if new.address != shown.address { revisions = [] }
+        if new != shown { importID = nil }
         if new.name != shown.name { (details.name, isNameCorrected) = (new.name, user != nil) }
         if new.email != shown.email { (details.email, isEmailCorrected) = (new.email, user != nil && new.email != nil) }
         if new.address != shown.address {

@@ -81,7 +81,7 @@ import Testing
         }
     }
 
-    @Test func skippedRowsAreBookedWhenTheirFileComesAgainAfterAnUndo() async throws {
+    @Test func skippedRowsOutlastTheUndoOfTheirFirstImport() async throws {
         try await DonorWorld.run { world in
             let extended = Self.file + "Cy,,2,2024-02-02"
             let first = try await world.upload(Self.file.utf8)
@@ -89,10 +89,10 @@ import Testing
             let second = try await world.finish(world.upload(extended.utf8))["progress"]
             #expect(second["booked"].int == 1 && second["skipped"].int == 3)
             try await world.finish(first, "undo")
-            expect(try await world.offline() == 200)
+            expect(try await world.offline() == 2_700)
 
             let third = try await world.finish(world.upload(extended.utf8))["progress"]
-            #expect(third["booked"].int == 3 && third["skipped"].int == 1)
+            #expect(third["booked"].int == 0 && third["skipped"].int == 4)
             expect(try await world.offline() == 2_700)
         }
     }

@@ -35,7 +35,9 @@ import Testing
             expect(try await world.offline() == 9_000)
             expect(try await world.get(path + "/rows").code == "illegal-transition")
 
-            try await world.finish(world.answerImport(world.upload(Self.file.utf8), ticking: ["Maksettu"]))
+            let again = try await world.answerImport(world.upload(Self.file.utf8), ticking: ["Maksettu"])
+            #expect(again.json["excludedLines"].array?.map(\.int) == [3])
+            try await world.finish(world.correctImport(again, #"{"lines": [{"line": 3, "include": true}]}"#))
             expect(try await world.offline() == 11_000)
         }
     }

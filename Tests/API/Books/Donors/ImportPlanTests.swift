@@ -87,11 +87,11 @@ import Testing
                 "Ada Alder,10,2024-05-01\nA. Alder,10,2024-05-01",
                 ",10,2024-05-01"
             )
-            expect(try await standings(world, preview) == ["probably-known", "new", "new"])
+            expect(try await standings(world, preview) == ["probably-known", "new", "probably-known"])
             let refused = try await world.correctImport(preview, #"{"answers": [{"line": 2, "answer": "replace"}]}"#)
             #expect(refused.status == 422)
             let done = try await world.finish(preview)
-            #expect(done["progress"]["booked"].int == 3 && done["plan"]["warnings"].array?.first?["count"].int == 1)
+            #expect(done["progress"]["booked"].int == 3 && done["plan"]["warnings"].array?.first?["count"].int == 2)
         }
     }
 
@@ -193,11 +193,11 @@ import Testing
         try await DonorWorld.run { world in
             try await world.runJobs(after: .seconds(2 * 365 * 86_400))
             let bank = try await world.upload(DonorWorld.sampleExport("bank-own-name.csv"))
-            #expect(warnings(bank) == ["columns"])
+            #expect(warnings(bank) == ["columns", "bank"])
             try await open(bank, world).1.text.expect(has: "Does “Empfänger/Zahlungspflichtiger” hold the donors?")
             expect(
                 try await warnings(world.correctImport(bank, #"{"columns": {"date": 0, "name": 2, "amount": 3}}"#))
-                    == []
+                    == ["bank"]
             )
             for (name, topics) in [("WELLS", ["columns"]), ("DE00123456780000000210", ["columns"]), ("Ada", [])] {
                 let preview = try await upload(world, "Name,Amount,Date", "\(name),5,2024-01-01\n\(name),5,2024-02-01")
@@ -249,7 +249,7 @@ import Testing
         }
     }
 
-    @Test func changesByStaffOutlastACorrectionAndPreventAnUndo() async throws {
+    @Test func changesByStaffOutlastACorrectionAndAnUndo() async throws {
         try await DonorWorld.run { world in
             let first = try await upload(world, Self.header, "ch_1,Ada,100,2024-03-01,Paid,")
             try await world.finish(first)
@@ -259,8 +259,8 @@ import Testing
             try await world.post(gift + "/refunds", #"{"amount": 500, "date": "2024-04-01"}"#, key: "k")
             expect(try await world.importLines(Self.header, "ch_1,Ada,90,2024-03-01,Paid,") == [0, 1, 0])
             expect(try await [world.offline(), world.offline(of: other)] == [0, 8_500])
-            let refused = try await world.post("/v1/imports/\(first.json["id"].string ?? "")/undo")
-            #expect(refused.code == "import-changed-since")
+            expect(try await world.finish(first, "undo")["kept"].array?.map { $0["reason"].string } == ["staff"])
+            expect(try await world.offline(of: other) == 8_500)
         }
     }
 

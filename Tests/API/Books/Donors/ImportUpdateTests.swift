@@ -29,8 +29,8 @@ import Testing
             expect(try await world.items("/gifts?prefix=true&q=cedar").map { $0["amount"].int } == [9_000])
 
             try await world.finish(first, "undo")
-            expect(try await world.items("/gifts").map { $0["amount"].int } == [700])
-            expect(try await world.importLines(Self.header, later) == [3, 0, 1])
+            expect(try await world.offline() == 23_700)
+            expect(try await world.importLines(Self.header, later) == [0, 0, 4])
         }
     }
 
@@ -137,12 +137,15 @@ import Testing
 
             world.server.backend.level = .newest
             try await Backfills(Database(world.server.backend), capabilities: [DonorsCapability.self]).complete()
+            var imports = [old]
             for _ in 0..<2 {
-                expect(try await world.finish(world.upload(bytes, to: cause))["progress"]["booked"].int == 0)
+                let again = try await world.upload(bytes, to: cause)
+                imports.append(again)
+                expect(try await world.finish(again)["progress"]["booked"].int == 0)
                 // Refunds and failed payments are corrected. Rows of other types stay until the import is undone.
                 expect(try await world.offline(of: cause) == after)
             }
-            try await world.finish(old, "undo")
+            for upload in imports.reversed() { try await world.finish(upload, "undo") }
             expect(try await world.items("/gifts") == [])
         }
     }
@@ -158,8 +161,11 @@ import Testing
             }
             let first = try await world.upload("\(header)\n\(rows("a"))".utf8)
             expect(try await world.finish(first)["progress"]["booked"].int == 60)
-            expect(try await world.importLines(header, rows("b")) == [0, 60, 0])
-            expect(try await world.finish(first, "undo")["status"].string == "undone")
+            let second = try await world.upload("\(header)\n\(rows("b"))".utf8)
+            expect(try await world.finish(second)["progress"]["updated"].int == 60)
+            for upload in [first, second] {
+                expect(try await world.finish(upload, "undo")["status"].string == "undone")
+            }
             expect(try await world.offline() == 0)
         }
     }

@@ -26,7 +26,7 @@ import Testing
         Sample(file: "zeffy.xlsx", gifts: ["Ada Alder 5000", "Ben Birch 4000", "Eva Elm 2000"]),
         Sample(file: "justgiving.csv", currency: "GBP", gifts: ["Ada Alder 5000", "- 1000", "- 2000"]),
         Sample(file: "eventbrite.csv", currency: "GBP", gifts: ["Ada Alder 5000"]),
-        Sample(file: "bank-us-unsigned.csv", answer: #"{"columns": {"date": 1, "amount": 2}}"#, gifts: ["- 5000"]),
+        Sample(file: "bank-us-unsigned.csv", gifts: ["- 5000"]),
         Sample(
             file: "sparkasse.csv",
             currency: "EUR",

@@ -99,7 +99,14 @@ import Testing
                     ([file.header] + file.rows.map(\.text)).joined(separator: "\n").utf8
                 )
                 while case let open = try await world.importRows(preview, "open"), !open.isEmpty {
-                    let answers = open.compactMap(\.["line"].int).map {
+                    let similar = open.filter { $0["question"].string == "probablyKnown" }
+                    if similar.isEmpty {
+                        let donors = #"{"acceptProposals": true, "otherAnswers": {"donor": "book"}}"#
+                        preview = try await world.correctImport(preview, donors)
+                        expect(try await world.importRows(preview, "open") == [])
+                        break
+                    }
+                    let answers = similar.compactMap(\.["line"].int).map {
                         ($0, booked.contains(file.rows[$0 - 2].gift.number) ? "skip" : "book")
                     }
                     preview = try await world.answerRows(preview, Dictionary(uniqueKeysWithValues: answers))

@@ -193,6 +193,30 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true])
+    func undoingAnImportKeepsDeclarationsAndClaimedGifts(isClaimed: Bool) async throws {
+        try await GiftAidScene.run { scene, world in
+            let (uploads, file) = (
+                world.uri + "/imports?eventId=\(scene.event)", "name,amount,date\nGrace Hopper,4,2026-01-15\n"
+            )
+            func finish(_ id: String, _ step: String) async throws {
+                expect(try await world.post("/v1/imports/\(id)/\(step)", "{}").status == 202)
+                try await world.runJobs()
+            }
+            let first = try await world.create(uploads, file)
+            try await finish(first, "confirm")
+            let before = try await world.get(world.uri + "/gifts").json["items"].array?.first
+            try await scene.declare(#require(before?["donor"]["id"].string))
+            if isClaimed { expect(try await scene.claim(#"{"includeImported": true}"#) == ["Grace 400"]) }
+
+            try await finish(first, "undo")
+            try await finish(world.create(uploads, file + "\n"), "confirm")
+            let after = try #require(try await world.get(world.uri + "/gifts").json["items"].array)
+            #expect(after.map { $0["donor"]["id"] } == [before?["donor"]["id"]])
+            #expect((after.first?["id"] == before?["id"]) == isClaimed)
+        }
+    }
+
     @Test func anImportSaysWhetherItsGiftsWereClaimedElsewhere() async throws {
         try await GiftAidScene.run { scene, world in
             for (amount, isClaimed) in [(1, true), (2, false)] {

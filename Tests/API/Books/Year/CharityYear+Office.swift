@@ -87,7 +87,8 @@ extension CharityYear {
         guard let index = pick(imports.indices) else { return false }
         let (id, rows) = imports.remove(at: index)
         try await scene.create("/v1/imports/\(id)/undo")
-        for row in rows { model.void(row.item) }
+        let kept = try await scene.client.send(.get, "/v1/imports/\(id)", as: scene.tess).json["kept"].array ?? []
+        for row in rows where !kept.contains(where: { $0["id"].string == ids[row.item] }) { model.void(row.item) }
         return true
     }
 

@@ -24,11 +24,13 @@ extension RouteAccess.Part {
         ].map { $0.replacing(" ", with: " /v1/organizations/:id/") } + [
             "GET /v1/imports/:import", "PATCH /v1/imports/:import", "DELETE /v1/imports/:import",
             "POST /v1/imports/:import/confirm", "POST /v1/imports/:import/undo", "GET /v1/imports/:import/rows",
+            "GET /v1/imports/:import/decisions", "PUT /v1/imports/:import/decisions/:line",
         ]
 
     static let donors = Self(
         table: Dictionary(uniqueKeysWithValues: donorRoutes.map { ($0, RouteAccess.users(foreign: 404)) }),
         bodies: [
+            "PUT /v1/imports/:import/decisions/:line": #"{"decision": "ignored"}"#,
             "POST /v1/organizations/:id/offline-gifts":
                 #"{"eventId": "5", "amount": 1, "date": "2020-01-01", "method": "cash"}"#,
             "POST /v1/organizations/:id/donors/:donor/merge": #"{"donorId": "5"}"#,

@@ -1,35 +1,14 @@
-internal import DomainAccounts
 internal import DomainCalendar
 internal import DomainCore
 internal import DomainDonations
 internal import KVStore
 
-/// Finds the gifts that rows may be: those with the same amount and about the same day, from a donor with the row's mail
-/// address or a name that may be the row's.
-///
-/// It goes from the row to its donors, and from them to their gifts. Its cost therefore does not grow with the history,
-/// and it cannot find an anonymous gift, which is in no donor's list.
-struct SimilarGifts {
-    /// A transfer takes days. Less than a week, so that a weekly gift does not resemble the one before it.
-    static let maxDays = 5
+/// Finds the donors who have a line's email address or a name that may be its payer's, and their gifts.
+struct DonorFinder {
     /// Of more donors with one last name, only those with the very same name are compared. An initial needs them all.
     private static let maxNamesakes = 32
     private static let maxNamesakesOfInitial = 256
     private static let maxGiftsNearDay = 100
-
-    struct Match {
-        let id: UInt64
-        let isOnline: Bool
-        /// The ``DonorDigest/short`` of its imported row.
-        let row: UInt64?
-        /// In days.
-        let distance: Int
-        /// Whether it has the row's id, or an earlier import was told that the row is this gift.
-        var hasSameID = false
-        var isRemembered = false
-
-        var isSettled: Bool { hasSameID || isRemembered }
-    }
 
     private struct Person {
         let details: ContactDetails
@@ -38,82 +17,52 @@ struct SimilarGifts {
         var donors: [Donor] = []
     }
 
-    private struct Gift {
+    struct Gift {
         let id: UInt64
         let day: Int
         let money: Money
         let offline: OfflineGift?
     }
 
-    private let upload: GiftImport
-    private let secrets: any SecretMaker
-    private let reader: DonorReader
+    let reader: DonorReader
 
     private var snapshot: Snapshot { reader.snapshot }
+    private var organization: OrganizationID { reader.organization }
 
-    init(_ upload: GiftImport, _ snapshot: Snapshot, _ context: DonorContext) {
-        (self.upload, secrets) = (upload, context.secrets)
-        reader = DonorReader(of: upload.organization, in: snapshot)
-    }
-
-    /// Returns each row's matches, the likeliest first. A deposit matches by amount and day alone, and after any gift.
-    func find(_ rows: [ImportCandidate], deposits: [BankDeposit]) async throws -> [[Match]] {
-        var (people, indexes): ([Person], [DonorDigest: Int]) = ([], [:])
-        for row in rows where row.mayResemble && indexes[row.donor] == nil {
-            guard let details = row.payment.entry.donor else { continue }
-            indexes[row.donor] = people.count
-            people.append(person(details))
-        }
-        try await addDonors(to: &people)
-        let donors = rows.map { row in row.mayResemble ? indexes[row.donor].map { people[$0].donors } ?? [] : [] }
-        let gifts = try await gifts(of: donors, near: rows.map(\.payment.entry.date.daysSince1970))
-        var matches = zip(rows, donors).map { row, donors in
-            donors.flatMap { gifts[$0.id] ?? [] }.compactMap { match(row, $0) }
-        }
-        let totals = Dictionary(grouping: deposits.filter { $0.total.currency == upload.currency }, by: \.total.amount)
-        for (index, row) in rows.enumerated() where !totals.isEmpty && row.action == .book && row.eventSlot == nil {
-            for deposit in totals[row.payment.entry.amount] ?? [] {
-                let distance = abs(deposit.date.daysSince1970 - row.payment.entry.date.daysSince1970)
-                guard distance <= Self.maxDays else { continue }
-                matches[index].append(
-                    Match(id: deposit.id, isOnline: true, row: nil, distance: Self.maxDays + 1 + distance)
-                )
-            }
-        }
-        let asked = matches.indices.flatMap { row in matches[row].indices.map { (row: row, match: $0) } }
-        let keys = asked.map {
-            DonorKeys.row(rows[$0.row].alias(of: matches[$0.row][$0.match].id, secrets), of: upload.organization)
-        }
-        for (place, entry) in zip(asked, try await snapshot.entries(at: keys)) where entry != nil {
-            matches[place.row][place.match].isRemembered = true
-        }
-        return matches.map {
-            $0.sorted { ($0.isSettled ? 0 : 1, $0.distance, $0.id) < ($1.isSettled ? 0 : 1, $1.distance, $1.id) }
-        }
-    }
-
-    private func match(_ row: ImportCandidate, _ gift: Gift) -> Match? {
-        let distance = abs(gift.day - row.payment.entry.date.daysSince1970)
-        guard distance <= Self.maxDays, gift.money == Money(row.payment.entry.amount, upload.currency) else {
-            return nil
-        }
-        var match = Match(id: gift.id, isOnline: gift.offline == nil, row: gift.offline?.row?.short, distance: distance)
-        guard let id = row.payment.transactionID else { return match }
-        let isFromGateway = row.repeatableID == nil
-        // Only a charge that reconciliation has not seen yet can be this site's without being recognized.
-        guard let offline = gift.offline else { return isFromGateway && !id.hasPrefix("ch_") ? nil : match }
-        guard let reference = offline.reference else { return match }
-        if reference != id { return isFromGateway && TransactionSlots.areDistinct(id, reference) ? nil : match }
-        // A standing order.
-        if !isFromGateway, distance > 0, offline.importID != nil { return nil }
-        match.hasSameID = isFromGateway || distance == 0 && upload.layout?.rules?.funds.isEmpty == false
-        return match
+    init(of organization: OrganizationID, in snapshot: Snapshot) {
+        reader = DonorReader(of: organization, in: snapshot)
     }
 
     // MARK: Donors
 
+    /// Returns each line's possible donors, beginning with its known one.
+    func donors(of lines: [LineFacts]) async throws -> [[Donor]] {
+        let names = lines.map(\.possibleDonors)
+        var found = try await donors(like: Array(names.joined()))[...]
+        try await reader.load(lines.compactMap(\.knownDonor))
+        return zip(lines, names).map { line, names in
+            defer { found.removeFirst(names.count) }
+            if names.count == 1, line.knownDonor == nil { return found[found.startIndex] }
+            var seen: Set<DonorID> = []
+            let known = line.knownDonor.flatMap(reader.donor).map { [$0] } ?? []
+            return (known + found.prefix(names.count).joined()).filter { seen.insert($0.id).inserted }
+        }
+    }
+
+    func donors(like all: [ContactDetails]) async throws -> [[Donor]] {
+        var (people, known): ([Person], [ContactDetails: Int]) = ([], [:])
+        let indexes = all.map { details in
+            if let index = known[details] { return index }
+            known[details] = people.count
+            people.append(person(details))
+            return people.count - 1
+        }
+        try await addDonors(to: &people)
+        return indexes.map { people[$0].donors }
+    }
+
     private func person(_ details: ContactDetails) -> Person {
-        let scope = DonorKeys.rows(.donorWords, of: upload.organization)
+        let scope = DonorKeys.rows(.donorWords, of: organization)
         let (first, spellings) = Self.plainParts(of: details.name) ?? Self.parts(of: PersonName(details.name))
         return Person(
             details: details,
@@ -140,7 +89,7 @@ struct SimilarGifts {
 
     private func addDonors(to people: inout [Person]) async throws {
         func list(_ trait: DonorTrait, _ person: Person) -> [DomainKey] {
-            trait.value(in: person.details).map { [DonorKeys.records(with: trait, $0, of: upload.organization)] } ?? []
+            trait.value(in: person.details).map { [DonorKeys.records(with: trait, $0, of: organization)] } ?? []
         }
         let mailLists = people.map { list(.email, $0) }
         var found: [DomainKey: [DonorID]] = [:]
@@ -194,27 +143,30 @@ struct SimilarGifts {
 
     // MARK: Gifts
 
+    /// Returns the part of an index of offline gifts that lines of some days may be.
+    static func range(near days: ClosedRange<Int>, in list: DomainKey) -> KeyRange {
+        let last = list.appendingNewestFirst(UInt64(days.upperBound + MoneyMatcher.maxDays))
+        let first = list.appendingNewestFirst(UInt64(max(0, days.lowerBound - MoneyMatcher.maxDays)))
+        return KeyRange(last.bytes, first.range.upper)
+    }
+
     /// Returns gifts by the id of their donor. They include those near the day of each of the donor's rows.
-    private func gifts(of donors: [[Donor]], near days: [Int]) async throws -> [DonorID: [Gift]] {
-        var (ranges, seen): ([KeyRange], Set<DomainKey>) = ([], [])
+    func gifts(of donors: [[Donor]], near days: [Int]) async throws -> [DonorID: [Gift]] {
+        var (ranges, seen): ([KeyRange], Set<KeyRange>) = ([], [])
         for (day, donors) in zip(days, donors) {
             for record in donors.flatMap(\.records) where record.giftCount > 0 {
-                let list = DonorKeys.gifts(from: record.id, of: upload.organization)
-                let last = list.appendingNewestFirst(UInt64(day + Self.maxDays))
-                guard seen.insert(last).inserted else { continue }
-                let first = list.appendingNewestFirst(UInt64(max(0, day - Self.maxDays)))
-                ranges.append(KeyRange(last.bytes, first.range.upper))
+                let range = Self.range(near: day...day, in: DonorKeys.gifts(from: record.id, of: organization))
+                if seen.insert(range).inserted { ranges.append(range) }
             }
         }
         let listed = try await snapshot.firstKeys(in: ranges, limit: Self.maxGiftsNearDay).joined()
         let keys = Set(try listed.map { try DonorKeys.listed($0).gift }).sorted().map {
-            DonorKeys.gift($0, of: upload.organization)
+            DonorKeys.gift($0, of: organization)
         }
         var found: [DonorID: [Gift]] = [:]
         for case let gift? in try await snapshot.optionalRecords(OfflineGift.self, at: keys) {
             guard let root = gift.contact.flatMap({ reader.records[$0]?.root }) else { continue }
-            let day = gift.date.daysSince1970
-            found[root, default: []].append(Gift(id: gift.id.rawValue, day: day, money: gift.money, offline: gift))
+            found[root, default: []].append(Gift(gift))
         }
         var roots: Set<DonorID> = []
         let distinct = donors.joined().filter { roots.insert($0.id).inserted }
@@ -227,5 +179,11 @@ struct SimilarGifts {
             )
         }
         return found
+    }
+}
+
+extension DonorFinder.Gift {
+    init(_ gift: OfflineGift) {
+        self.init(id: gift.id.rawValue, day: gift.date.daysSince1970, money: gift.money, offline: gift)
     }
 }

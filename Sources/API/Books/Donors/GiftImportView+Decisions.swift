@@ -1,0 +1,56 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIPlatform
+
+extension GiftImportView {
+    struct Kept: Sendable {
+        let id: String
+        let what: String
+        let reason: String
+
+        init(_ kept: KeptMoney, in currency: Currency) {
+            id = "\(kept.id.id)"
+            what = "\(MoneyText.short(Money(kept.amount, currency))) on \(DonorsText.day(kept.date))"
+            reason =
+                switch kept.reason {
+                case .otherImport: "Another import has it too."
+                case .deposit: "It is in a deposit."
+                case .document: "The donor has a receipt or statement for it, or it is in a Gift Aid claim."
+                case .staff: "You have recorded a correction, refund or bounce."
+                case .promise: "You have attached it to a promise."
+                }
+        }
+    }
+
+    /// What a file does besides booking gifts.
+    struct Decisions: Sendable {
+        let isBank: Bool
+        /// Whether the confirmation asks, because nothing in the file says where the money arrived.
+        let mayBeBank: Bool
+        let sources: [DonorsOption]
+        let plannedPayments: String?
+        let payments: String?
+        let unpaid: String?
+        let link: String?
+        let keptCount: String?
+        let kept: [Kept]
+
+        init(_ upload: GiftImport, _ visit: DonorsVisit) {
+            let count = { (number: Int, noun: String) in number == 0 ? nil : DonorsText.count(number, noun) }
+            let answer = upload.layout?.rules?.isBank
+            isBank = answer == true
+            mayBeBank = upload.keepsDecisions && answer == nil && upload.layout?.columns[.method] == nil
+            let all = [
+                DonorsOption(value: "", text: "Not stated", isChosen: answer == nil),
+                DonorsOption(value: "yes", text: "Our bank account", isChosen: answer == true),
+                DonorsOption(value: "no", text: "Elsewhere", isChosen: answer == false),
+            ]
+            sources = upload.keepsDecisions ? all.filter { $0.isChosen || !$0.value.isEmpty } : []
+            plannedPayments = count(upload.preview.forecast?.payments ?? 0, "payment")
+            (payments, unpaid) = (count(upload.payments, "payment"), count(upload.unpaid, "row"))
+            link = upload.hasDecisions && !upload.isBusy ? "\(visit.root)/imports/\(upload.id)/decisions" : nil
+            keptCount = count(upload.keptCount, "payment")
+            kept = upload.kept.map { Kept($0, in: upload.currency) }
+        }
+    }
+}

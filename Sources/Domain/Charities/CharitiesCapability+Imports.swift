@@ -1,0 +1,162 @@
+package import DomainCore
+package import DomainDonors
+package import DomainTickets
+package import KVStore
+
+extension CharitiesCapability: MoneyProvider {
+    /// Cheques and cash in hand are searched among this many of the latest offline gifts.
+    private static let giftsExaminedForDeposit = 500
+
+    package static func money(matching query: MoneyQuery, in snapshot: Snapshot) async throws -> [MoneyItem] {
+        let organization = query.organization
+        let lists = [
+            BookKeys.deposits(of: organization), OfflineSale.keys(of: organization), SaleInvoice.keys(of: organization),
+        ]
+        let used = try await snapshot.nonEmptyLists(lists)
+        func latest<R: Record>(_ type: R.Type, under list: DomainKey) async throws -> [R] {
+            guard used.contains(list) else { return [] }
+            return try await snapshot.all(type, under: list).collect(limit: MoneyQuery.limit).items.map(\.record)
+        }
+        var items = try await latest(Deposit.self, under: lists[0]).filter { !$0.isCancelled }.map {
+            MoneyItem(MoneyReference(.deposit, $0.id.rawValue), $0.total, on: $0.date, reference: $0.reference)
+        }
+        let sales = try await latest(OfflineSale.self, under: lists[1])
+        let invoices = try await latest(SaleInvoice.self, under: lists[2])
+        // An order becomes unpaid with an invoice, or by the bounce of a payment.
+        if !sales.isEmpty || !invoices.isEmpty { items += try await orderItems(sales, invoices, query, snapshot) }
+        if query.includesUndeposited { items += try await undepositedTotals(of: organization, snapshot) }
+        return items
+    }
+
+    /// - Parameter invoices: Newest first. A payer may quote one that has been replaced, paid or cancelled.
+    private static func orderItems(
+        _ sales: [OfflineSale],
+        _ invoices: [SaleInvoice],
+        _ query: MoneyQuery,
+        _ snapshot: Snapshot
+    ) async throws -> [MoneyItem] {
+        let byOrder = Dictionary(grouping: invoices, by: \.reservation)
+        func codes(_ order: ReservationID) -> [MoneyItem.Code] { (byOrder[order] ?? []).map { .invoice($0.number) } }
+
+        let recent = sales.filter { sale in sale.payment.movements.contains { $0.date >= query.since } }
+        let orders = try await snapshot.reservations(withIDs: recent.map { (id: $0.order, holder: $0.holder) })
+        var items = zip(recent, orders).map { sale, order in
+            MoneyItem(
+                MoneyReference(.sale, sale.id.rawValue),
+                sale.money,
+                on: sale.date,
+                names: [order?.company, order?.statedName],
+                reference: byOrder[sale.order]?.first?.name ?? sale.reference,
+                codes: codes(sale.order),
+                movements: sale.payment.movements
+            )
+        }
+        let unpaid = try await snapshot.unpaidOrders(at: query.events, limit: MoneyQuery.limit)
+        items += unpaid.map { order in
+            MoneyItem(
+                MoneyReference(.invoice, order.id.rawValue, event: order.event, holder: order.holder),
+                order.due,
+                on: order.made.utcDay,
+                names: [order.company, order.statedName],
+                reference: byOrder[order.id]?.first?.name,
+                codes: codes(order.id)
+            )
+        }
+        var seen = Set(unpaid.map(\.id))
+        let closed = invoices.filter { seen.insert($0.reservation).inserted }
+        return try await items + closedItems(closed, codes, snapshot)
+    }
+
+    /// The money for a cancelled order may have been on its way. It is recorded, and then due back.
+    private static func closedItems(
+        _ invoices: [SaleInvoice],
+        _ codes: (ReservationID) -> [MoneyItem.Code],
+        _ snapshot: Snapshot
+    ) async throws -> [MoneyItem] {
+        let cancelled = try await snapshot.reservations(
+            anyHolder: invoices.filter { $0.cancelledAt != nil }.map(\.reservation)
+        )
+        let orders = Dictionary(uniqueKeysWithValues: cancelled.map { ($0.id, $0) })
+        return invoices.map { invoice in
+            let order = orders[invoice.reservation]
+            return MoneyItem(
+                MoneyReference(.invoice, invoice.reservation.rawValue, event: invoice.event, holder: order?.holder),
+                Money(order?.outstanding ?? 0, invoice.total.currency),
+                on: invoice.issuedAt.utcDay,
+                reference: invoice.name,
+                codes: codes(invoice.reservation)
+            )
+        }
+    }
+
+    /// Returns the running totals of the cheques and cash in hand. A deposit that is not recorded yet is usually one.
+    private static func undepositedTotals(
+        of organization: OrganizationID,
+        _ snapshot: Snapshot
+    ) async throws -> [MoneyItem] {
+        let (source, limit) = (
+            try await UndepositedItems(of: organization, in: snapshot), Deposit.giftCounts.upperBound
+        )
+        let gifts = try await source.gifts(PageRequest(limit: limit), examining: giftsExaminedForDeposit).items
+        var held: [(id: UInt64, payment: OfflinePayment)] = gifts.map { ($0.id.rawValue, $0.payment) }
+        held += try await source.sales(limit: limit).map { (id: $0.id.rawValue, payment: $0.payment) }
+        var totals: [Currency: Int64] = [:]
+        return held.sorted { ($0.payment.date, $0.id) < ($1.payment.date, $1.id) }.compactMap { id, payment in
+            let (currency, earlier) = (payment.money.currency, totals[payment.money.currency])
+            totals[currency, default: 0] += payment.inHand
+            // A single item is matched as itself.
+            return earlier.map {
+                MoneyItem(MoneyReference(.undeposited, id), Money($0 + payment.inHand, currency), on: payment.date)
+            }
+        }
+    }
+
+    // MARK: Undoing
+
+    package static func reliance(
+        on gifts: [OfflineGift],
+        of organization: OrganizationID,
+        in snapshot: Snapshot
+    ) async throws -> GiftReliance {
+        var reliance = GiftReliance()
+        let exclusions = try await snapshot.entries(
+            at: gifts.map { GiftAidKeys.exclusion($0.id.rawValue, of: organization) }
+        )
+        for (gift, exclusion) in zip(gifts, exclusions) where exclusion != nil { reliance.gifts[gift.id] = .staff }
+        let delivered = try await snapshot.giftsOnDeliveredDocuments(among: gifts, of: organization)
+        let claimed = try await claimedGifts(among: gifts, of: organization, snapshot)
+        for id in delivered.union(claimed) { reliance.gifts[id] = .document }
+        let deposits = try await snapshot.entries(at: gifts.map { BookKeys.deposit(holding: $0.id, of: organization) })
+        for (gift, deposit) in zip(gifts, deposits) where deposit != nil { reliance.gifts[gift.id] = .deposit }
+
+        let donors = Set(gifts.compactMap(\.contact)).sorted()
+        let lists = donors.map { GiftAidKeys.declarations(ofRecord: $0, of: organization) }
+        let declared = Set(try await snapshot.nonEmptyLists(lists))
+        reliance.donors = Set(zip(donors, lists).filter { declared.contains($1) }.map(\.0))
+        reliance.donors.formUnion(gifts.filter { delivered.contains($0.id) }.compactMap(\.contact))
+        return reliance
+    }
+
+    private static func claimedGifts(
+        among gifts: [OfflineGift],
+        of organization: OrganizationID,
+        _ snapshot: Snapshot
+    ) async throws -> Set<OfflineGiftID> {
+        guard let earliest = gifts.map(\.recordedAt).min() else { return [] }
+        var (ids, claimed) = (Set(gifts.map(\.id)), Set<OfflineGiftID>())
+        for claim in try await snapshot.giftAidClaims(of: organization)
+        where claim.createdAt >= earliest && !ids.isEmpty {
+            let lines = try await snapshot.giftAidSchedule(claim.id, of: organization).effectiveLines
+            claimed.formUnion(lines.compactMap { ids.remove(OfflineGiftID($0.gift)) })
+        }
+        return claimed
+    }
+
+    package static func isDeposited(
+        _ sale: ReservationID,
+        of organization: OrganizationID,
+        in snapshot: Snapshot
+    ) async throws -> Bool {
+        try await snapshot.deposit(holding: OfflineGiftID(sale.rawValue), of: organization) != nil
+    }
+}

@@ -1,0 +1,66 @@
+package import DomainCore
+package import DomainDonors
+internal import DomainTickets
+package import KVStore
+
+extension CommitmentsCapability: PromiseProvider {
+    package static func money(matching query: MoneyQuery, in snapshot: Snapshot) async throws -> [MoneyItem] {
+        let totals = try await snapshot.entries(at: query.events.map { CommitmentKeys.promised(at: $0) })
+        var items: [MoneyItem] = []
+        for (event, total) in zip(query.events, totals) where items.count < MoneyQuery.limit {
+            guard case .counter(let due)? = total?.content, due > 0 else { continue }
+            let open = try await snapshot.all(PartyCommitments.self, under: CommitmentKeys.parties(of: event))
+                .collect(limit: MoneyQuery.limit - items.count) { $0.record.due.amount > 0 }.items.map(\.record)
+            items += zip(open, try await snapshot.people(behind: open, at: event)).map { item($0, of: $1) }
+        }
+        return items
+    }
+
+    /// - Parameter own: Has an open commitment.
+    private static func item(_ own: PartyCommitments, of person: NamedPromiser) -> MoneyItem {
+        let first = own.open[0]
+        return MoneyItem(
+            MoneyReference(.promise, own.id.rawValue, event: own.event),
+            own.due,
+            on: first.enteredAt.utcDay,
+            names: [person.name],
+            reference: "Paddle \(first.paddle)",
+            codes: own.open.map { .paddle(UInt64(clamping: $0.paddle)) }
+        )
+    }
+
+    package static func reliance(
+        on gifts: [OfflineGift],
+        of organization: OrganizationID,
+        in snapshot: Snapshot
+    ) async throws -> GiftReliance {
+        var reliance = GiftReliance()
+        let references = try await snapshot.entries(
+            at: gifts.map { CommitmentKeys.reference($0.id.rawValue, of: $0.event) }
+        )
+        for (gift, reference) in zip(gifts, references) where reference != nil { reliance.gifts[gift.id] = .promise }
+        return reliance
+    }
+
+    package static func promise(
+        _ id: MoneyReference,
+        in txn: Transaction,
+        _ snapshot: Snapshot
+    ) async throws -> OpenPromise? {
+        guard let event = id.event, let own = try await txn.commitments(of: PromiserID(id.id), at: event) else {
+            return nil
+        }
+        let person = try await snapshot.people(behind: [own], at: event)[0]
+        let isOwnName = person.name?.searchable == person.ownName?.searchable
+        return (
+            due: own.due.amount,
+            person: person.name.map { ContactDetails(name: $0) },
+            user: isOwnName && person.email != nil ? person.promiser.user : nil,
+            showsName: isOwnName && own.showsName(of: person.promiser)
+        )
+    }
+
+    package static func apply(_ gift: OfflineGift, to promise: MoneyReference, in txn: Transaction) async throws {
+        try await txn.applyToCommitments(gift, of: PromiserID(promise.id))
+    }
+}

@@ -1,0 +1,177 @@
+internal import DomainAccounts
+package import DomainCore
+internal import DomainTickets
+internal import KVStore
+
+extension GiftImports {
+    package struct NewDecision: Sendable {
+        let kind: LineDecision.Kind
+        /// The recorded money that the line is, or the invoice or promise that it pays.
+        let target: UInt64?
+        /// A buyer's promise has the id of their order, so the id alone means the invoice.
+        package var targetKind: MoneyReference.Kind?
+        /// For a gift. Nil keeps the donor of the line's present gift.
+        let donor: DonorChoice?
+
+        package init(_ kind: LineDecision.Kind, target: UInt64?, donor: DonorChoice?) {
+            (self.kind, self.target, self.donor) = (kind, target, donor)
+        }
+    }
+
+    /// Changes a line's decision, and removes what the earlier one has booked. Idempotent.
+    ///
+    /// Repeating the present decision declines the line's alternatives, so that it is no longer listed as a duplicate.
+    ///
+    /// - Throws: ``DomainError`` `not-found`, `invalid`, `import-running` or `import-changed-since`.
+    package func decide(line: Int, of id: GiftImportID, _ new: NewDecision, by user: UserID) async throws {
+        _ = try await context.database.transact { txn in
+            let old = try await find(id, user, txn).record
+            let organization = old.organization
+            let book = try await txn.record(ContactBook.self, at: DonorKeys.book(of: organization))?.record
+            guard book?.activeImport == nil else { throw DomainError.importRunning }
+            let snapshot = try await DonorBook.open([organization], in: txn, context.database)
+            let list = DecisionKeys.lines(in: id, of: organization).appending(UInt64(line))
+            let stored = try await snapshot.decisions(under: [list], limit: 1, of: organization)[0]
+            guard let current = try await review(stored, in: old, snapshot).first else { throw DomainError.notFound }
+
+            var batch = ImportBatch(upload: old)
+            batch.upload.actor = user
+            try await plan(new, replacing: current, &batch, snapshot)
+            if batch.decisions == stored, batch.reassigned == nil { return }
+            guard try await batch.write(in: txn, context).unpaid == old.unpaid else { throw Self.unknownTarget }
+            try await txn.touchContactBook(of: organization)
+            try await context.services.recordActivity(
+                ActivityAction("import-line-changed", "changed the decision about an imported line"),
+                by: user,
+                for: organization,
+                subject: id.rawValue,
+                amount: current.decision.money,
+                in: txn
+            )
+        }
+    }
+
+    private static let unknownTarget = DomainError.invalid(
+        "/targetId",
+        "unknown-value",
+        "must be one of the line's alternatives or, for a payment, an invoice or promise that is still due"
+    )
+
+    private func plan(
+        _ new: NewDecision,
+        replacing current: DecidedLine,
+        _ batch: inout ImportBatch,
+        _ snapshot: Snapshot
+    ) async throws {
+        let (old, upload) = (current.decision, batch.upload)
+        guard new.kind.isFinal, old.kind.isFinal, old.money.amount > 0 else {
+            let rule = "must be gift, payment, recorded or ignored, for a line of money that came in"
+            throw DomainError.invalid("/decision", "unknown-value", rule)
+        }
+        let donor = try await new.donor?.resolved(under: "", of: upload.organization, snapshot)
+        let gift = try await snapshot.offlineGifts(withIDs: old.gift.map { [$0] } ?? [], of: upload.organization)
+            .compactMap(\.self).first
+        var decision = old
+        decision.declined = current.alternatives.filter { !$0.id.kind.isDue }.map(\.id.id)
+        let isSameDonor = new.kind != .gift || donor.map { $0.id != nil && $0.id == gift?.contact } ?? true
+        let paidKind: MoneyReference.Kind = old.order == nil ? .promise : .invoice
+        let isSameTarget =
+            [nil, old.order ?? old.target?.id].contains(new.target) && [nil, paidKind].contains(new.targetKind)
+        if new.kind == old.kind, isSameDonor, isSameTarget {
+            return batch.decisions.append(decision)
+        }
+        if new.kind == .gift, old.kind == .gift, let gift, let donor {
+            batch.reassigned = (gift.id, donor)
+            return batch.decisions.append(decision)
+        }
+        try await planRemoval(of: old, gift, &batch, snapshot)
+        if old.kind == .recorded, let denied = old.target { decision.declined.append(denied.id) }
+        (decision.kind, decision.gift, decision.target, decision.order, decision.donor) = (new.kind, nil, nil, nil, nil)
+        let entry = OfflineGiftEntry(
+            amount: old.money.amount,
+            date: old.date,
+            method: upload.layout?.rules?.isBank == true ? .transfer : gift?.method ?? .other,
+            donor: donor?.name.map { ContactDetails(name: $0) },
+            reference: gift?.reference
+        )
+        switch new.kind {
+        case .gift:
+            let contact = donor == nil ? gift?.contact : donor?.id
+            decision.gift = try await planGift(entry, from: contact, replacing: gift, &batch, snapshot)
+        case .payment:
+            let catalog = try await MoneyCatalog(for: upload, from: old.date.daysSince1970, snapshot, context)
+            guard
+                let due = catalog.due.first(where: {
+                    $0.id.id == new.target && $0.id.kind == new.targetKind ?? $0.id.kind
+                })
+            else { throw Self.unknownTarget }
+            let amount = min(due.money.amount, entry.amount)
+            batch.payment = LinePayment(
+                decision: decision,
+                due: due.id,
+                amount: amount,
+                entry: entry,
+                contact: donor?.id
+            )
+            return
+        case .recorded:
+            decision.target = current.alternatives.map(\.id).first { $0.id == new.target && !$0.kind.isDue }
+            if decision.target == nil { throw Self.unknownTarget }
+        case .ignored, .refund, .unchanged: break
+        }
+        batch.decisions.append(decision)
+    }
+
+    private func planGift(
+        _ entry: OfflineGiftEntry,
+        from contact: DonorID?,
+        replacing old: OfflineGift?,
+        _ batch: inout ImportBatch,
+        _ snapshot: Snapshot
+    ) async throws -> OfflineGiftID {
+        let (upload, now) = (batch.upload, snapshot.timestamp.instant)
+        let id: OfflineGiftID = try await context.services.ids.mint()
+        let event = old?.event ?? upload.event
+        var gift = OfflineGift(
+            id,
+            entry,
+            from: contact,
+            to: event,
+            of: upload.organization,
+            in: upload.currency,
+            at: now
+        )
+        (gift.importID, gift.row) = (upload.id, .zero)
+        gift.certifiedElsewhere = old?.certifiedElsewhere ?? upload.layout?.rules?.certifiedElsewhere
+        batch.added.append((gift, entry.donor))
+        if let contact { batch.keptDonors.insert(contact) }
+        return id
+    }
+
+    /// Receipts, claims and promises follow the removal. Other movements of the same money prevent it.
+    private func planRemoval(
+        of decision: LineDecision,
+        _ gift: OfflineGift?,
+        _ batch: inout ImportBatch,
+        _ snapshot: Snapshot
+    ) async throws {
+        var isNeeded = false
+        if let sale = try await snapshot.sale(createdBy: decision), sale.payment.status != .removed {
+            isNeeded = try await snapshot.reliance(onSaleOf: decision, context) != nil
+            batch.removedSale = sale.id
+        }
+        if let gift {
+            let dependents = try await ImportDependents(of: [gift], rows: [:], in: batch.upload, snapshot, context)
+            let isShared = dependents.claims[gift.id]?.contains { $0.id != decision.id } == true
+            let hasMoved = !gift.refunds.isEmpty || gift.payment.bouncedOn != nil || gift.isVoidedByImport
+            isNeeded = isNeeded || isShared || hasMoved || dependents.reasons[gift.id] == .deposit
+            batch.keptDonors = dependents.donors
+            batch.rows = try await snapshot.importedRows(gift.row.map { [$0] } ?? [], of: batch.upload)
+            batch.remove(gift)
+        }
+        guard isNeeded else { return }
+        let detail =
+            "A refund, bounce, deposit or other import relies on this line's money. Correct the payment itself."
+        throw DomainError(.conflict, "import-changed-since", detail)
+    }
+}

@@ -1,0 +1,105 @@
+package import DomainCore
+internal import KVStore
+
+/// A stored decision, with what else its line could be today.
+package struct DecidedLine: Sendable {
+    package let decision: LineDecision
+    package let appearance: LineDecision.Appearance
+    /// The gift, sale or deposit that the line is.
+    package let subject: MoneyItem?
+    package let alternatives: [MoneyItem]
+    /// Whether the line has booked money that staff have probably recorded again.
+    package let mayBeDuplicate: Bool
+}
+
+extension GiftImports {
+    private static let linesCheckedForDuplicates = 200
+    private static let maxAlternatives = 10
+
+    /// Returns a page of an import's decisions, in the file's order.
+    package func decisions(of id: GiftImportID, _ page: PageRequest, for user: UserID) async throws -> Page<DecidedLine>
+    {
+        let snapshot = try await context.database.snapshot()
+        let upload = try await find(id, user, snapshot).record
+        let list = DecisionKeys.lines(in: id, of: upload.organization)
+        let found = try await snapshot.page(LineDecision.byImport, under: list, page)
+        let lines = try await review(found.items.map(\.record), in: upload, snapshot)
+        return Page(items: lines, places: found.places, next: found.next)
+    }
+
+    /// Returns those of the latest lines whose money staff have probably recorded again after the import.
+    package func likelyDuplicates(of organization: OrganizationID, for user: UserID) async throws -> [DecidedLine] {
+        let snapshot = try await context.snapshot(for: user, of: organization)
+        let list = DecisionKeys.booked(by: organization)
+        var rest = try await snapshot.decisions(under: [list], limit: Self.linesCheckedForDuplicates, of: organization)[
+            0
+        ]
+        .filter { !$0.appearances.isEmpty }
+        var found: [DecidedLine] = []
+        // Matching depends only on an import's layout and currency.
+        while let first = rest.first {
+            let isAlike = { (other: LineDecision) in
+                other.layout == first.layout && other.money.currency == first.money.currency
+            }
+            let key = DonorKeys.giftImport(first.appearances[0].upload)
+            if let upload = try await snapshot.record(GiftImport.self, at: key)?.record {
+                found += try await review(rest.filter(isAlike), in: upload, snapshot).filter(\.mayBeDuplicate)
+            }
+            rest.removeAll(where: isAlike)
+        }
+        return found
+    }
+
+    /// The file is deleted by now, so each line is matched under the name and reference of its money.
+    ///
+    /// - Parameter decisions: Each is in at least one import.
+    func review(_ decisions: [LineDecision], in upload: GiftImport, _ snapshot: Snapshot) async throws -> [DecidedLine]
+    {
+        guard let firstDay = decisions.map(\.date.daysSince1970).min() else { return [] }
+        let matcher = MoneyMatcher(upload, hasDecisions: true, context)
+        let catalog = try await matcher.catalog(from: firstDay, snapshot)
+        let subjects = try await snapshot.items(decisions.flatMap(\.claims), catalog)
+        let lines = decisions.map { decision in
+            let subject = decision.claims.last.flatMap { subjects[$0] }
+            var entry = OfflineGiftEntry(amount: decision.money.amount, date: decision.date, method: .other, donor: nil)
+            (entry.donor, entry.reference) = (subject?.names.first.map { ContactDetails(name: $0) }, subject?.reference)
+            return LineFacts(entry: entry)
+        }
+        let matches = try await matcher.matches(of: lines, snapshot)
+        let items = try await snapshot.items(matches.flatMap(\.recorded).map(\.id), catalog)
+        return zip(decisions, matches).map { decision, matches in
+            let recorded = matches.recorded.filter { !$0.isClaimed && !decision.claims.contains($0.id) }
+            let due = matches.due.compactMap { catalog[$0.id] } + catalog.due.filter { $0.money == decision.money }
+            var seen = Set([decision.target])
+            let all = (recorded.compactMap { items[$0.id] } + due).filter {
+                $0.money.amount > 0 && seen.insert($0.id).inserted
+            }
+            // A line such as `CHEQUE DEPOSIT` has become a donor, which must not hide the deposit.
+            let isRepeated = recorded.prefix(Self.maxAlternatives).contains {
+                ($0.basis < .amount || $0.id.kind == .deposit) && !decision.declined.contains($0.id.id)
+            }
+            let subject = decision.claims.last.flatMap { subjects[$0] }
+            return DecidedLine(
+                decision: decision,
+                appearance: decision.appearances.first { $0.upload == upload.id } ?? decision.appearances[0],
+                subject: subject,
+                alternatives: decision.money.amount > 0 ? Array(all.prefix(Self.maxAlternatives)) : [],
+                mayBeDuplicate: isRepeated && subject != nil && decision.kind != .recorded
+            )
+        }
+    }
+}
+
+extension Snapshot {
+    /// Describes gifts and the items of a catalog. It omits what has been deleted or voided.
+    fileprivate func items(_ ids: [MoneyReference], _ catalog: MoneyCatalog) async throws -> [MoneyReference: MoneyItem]
+    {
+        var found = ids.compactMap { catalog[$0] }
+        let gifts = Set(ids.filter(\.kind.isGift).map(\.id)).sorted()
+        if !gifts.isEmpty {
+            let reader = try await GiftReader(of: catalog.query.organization, in: self, details: .donor)
+            found += try await reader.gifts(withIDs: gifts).filter { !$0.isVoid }.map { MoneyItem($0) }
+        }
+        return Dictionary(found.map { ($0.id, $0) }) { first, _ in first }
+    }
+}

@@ -1,0 +1,70 @@
+internal import DomainCore
+
+/// What staff have answered about files with one header row. Only a bank's layout keeps more than that it is one.
+struct KnownLayout: Record {
+    static let table = TableDeclaration(
+        .importIndexes,
+        "import-layouts",
+        key: "organization │ 9 │ hash of the header row",
+        value: .record(KnownLayout.self),
+        personalData: .deleted,
+        where: .byte(9...9, at: 8)
+    )
+
+    private let isBank: Bool
+    /// Without headers, and without any answer about single rows.
+    private var answered: ImportLayout?
+    var unknownFields = UnknownFields()
+
+    /// Returns nil for a file without a header row, which could come from anywhere.
+    static func key(of upload: GiftImport) -> DomainKey? {
+        guard upload.keepsDecisions, let layout = upload.layout, !layout.headers.allSatisfy(\.isEmpty) else {
+            return nil
+        }
+        return DonorKeys.rows(.importIndexes, of: upload.organization).appending(byte: 9).appending(layout.fingerprint)
+    }
+
+    init?(_ layout: ImportLayout) {
+        guard let old = layout.rules, let isBank = old.isBank else { return nil }
+        self.isBank = isBank
+        guard isBank else { return }
+        var rules = ImportRules(timeZone: nil)
+        (rules.choices, rules.hasChosenExtraColumns) = (old.choices, old.hasChosenExtraColumns)
+        rules.choices[ImportFilter.Value.possibleRefund.id] = nil
+        answered = layout
+        answered?.headers = []
+        answered?.rules = rules
+    }
+
+    /// Prepares the layout of a new file.
+    func apply(to layout: inout ImportLayout) {
+        layout.rules?.isBank = isBank
+        guard let answered, let rules = answered.rules else { return }
+        layout.rules?.choices = rules.choices
+        guard answered.hasChosenColumns || rules.hasChosenExtraColumns else { return }
+        (layout.columns, layout.hasChosenColumns) = (answered.columns, answered.hasChosenColumns)
+        layout.rules?.hasChosenExtraColumns = rules.hasChosenExtraColumns
+    }
+
+    /// Supplies the notations that a file leaves ambiguous. A spreadsheet may have changed them, so the rows come first.
+    func answer(_ questions: [ImportPreview.Question], in layout: inout ImportLayout) {
+        let topics = questions.map(\.topic)
+        if topics.contains(.dateOrder) { layout.dateOrder = answered?.dateOrder }
+        if topics.contains(.decimalMark) { layout.decimalMark = answered?.decimalMark }
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        isBank = try reader.flag(1)
+        answered = try reader.record(ifPresent: 2)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.flag(1, isBank)
+        writer.record(2, answered)
+    }
+}
+
+extension ImportLayout {
+    /// Identifies the header row. It is persisted.
+    var fingerprint: UInt64 { importHash(headers.map { $0.searchWords.joined() }.joined(separator: "\t")) }
+}

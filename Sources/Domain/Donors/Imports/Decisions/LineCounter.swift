@@ -1,0 +1,113 @@
+internal import DomainCore
+internal import KVStore
+
+/// Numbers a file's equal lines for its preview, and finds their stored decisions.
+///
+/// Equal lines are numbered in the file's order. A statement may begin between two of them, or list them in reverse,
+/// so the running balance takes precedence if there is one.
+struct LineCounter {
+    /// Keeps the plan within one value. Later lines have no ``LineID``.
+    private static let maxRepetitions = 16_000
+    private static let maxEqualLinesByBalance = 100
+
+    struct Result {
+        /// By line. Empty if the organization has no decisions.
+        var ids: [Int: LineID] = [:]
+        /// Of the lines, and of equal lines with other balances.
+        var decisions: [LineID: LineDecision] = [:]
+        /// The lines that equal a decided line, except for the balance.
+        var doubtful: Set<Int> = []
+
+        func decision(of line: Int) -> LineDecision? { ids[line].flatMap { decisions[$0] } }
+    }
+
+    private struct Line {
+        let number: Int
+        let hash: UInt64
+        let id: LineID
+        let balance: Int64?
+    }
+
+    private let organization: OrganizationID
+    /// The next occurrence of each content, by its hash.
+    private var counts: [UInt64: Int] = [:]
+    /// By line, unless it is 0.
+    private(set) var occurrences: [Int: Int] = [:]
+    private(set) var firstUncountedLine: Int?
+
+    init(of organization: OrganizationID) { self.organization = organization }
+
+    mutating func identify(
+        _ rows: [ImportAnalysis.ReadRow],
+        _ reader: ImportRowReader,
+        _ key: LineKey?,
+        _ snapshot: Snapshot
+    ) async throws -> Result {
+        let lines = count(rows, reader, key)
+        var result = Result(decisions: try await snapshot.decisions(lines.map(\.id), of: organization))
+        for line in lines { result.ids[line.number] = line.id }
+        let contradicted = lines.filter { Self.differs($0, from: result.decisions[$0.id]) }
+        if contradicted.isEmpty { return result }
+
+        let digests = Set(contradicted.map(\.id.digest)).sorted()
+        let groups = Dictionary(grouping: lines, by: \.id.digest)
+        let lists = digests.map { DecisionKeys.all(of: organization).appending($0) }
+        let stored = try await snapshot.decisions(under: lists, limit: Self.maxEqualLinesByBalance, of: organization)
+        for (digest, decided) in zip(digests, stored) where decided.count < Self.maxEqualLinesByBalance {
+            renumber(groups[digest] ?? [], among: decided, separate: reader.layout.rules?.separateLines ?? [], &result)
+        }
+        return result
+    }
+
+    private mutating func count(_ rows: [ImportAnalysis.ReadRow], _ reader: ImportRowReader, _ key: LineKey?) -> [Line]
+    {
+        var lines: [Line] = []
+        for (row, reading) in rows where firstUncountedLine == nil {
+            guard let content = reader.content(of: reading, row.cells ?? []) else { continue }
+            let hash = importHash(bytes: content)
+            let occurrence = counts[hash] ?? 0
+            counts[hash] = occurrence + 1
+            if occurrence > 0 { occurrences[row.line] = occurrence }
+            if occurrences.count >= Self.maxRepetitions { firstUncountedLine = row.line + 1 }
+            guard let key else { continue }
+            let id = LineID(digest: key.digest(of: content), occurrence: occurrence)
+            lines.append(Line(number: row.line, hash: hash, id: id, balance: reading.payment?.balance))
+        }
+        return lines
+    }
+
+    private static func differs(_ line: Line, from decision: LineDecision?) -> Bool {
+        guard let balance = line.balance, let known = decision?.balances else { return false }
+        return !known.isEmpty && !known.contains(balance)
+    }
+
+    /// - Parameter separate: The lines that staff have said are further payments.
+    private mutating func renumber(
+        _ lines: [Line],
+        among decided: [LineDecision],
+        separate: Set<Int>,
+        _ result: inout Result
+    ) {
+        guard let first = lines.first else { return }
+        var free = decided.filter { $0.id.occurrence >= first.id.occurrence }
+        for decision in decided { result.decisions[decision.id] = decision }
+        var matched: [Int: LineDecision] = [:]
+        for line in lines {
+            guard let index = free.firstIndex(where: { !Self.differs(line, from: $0) }) else { continue }
+            matched[line.number] = free.remove(at: index)
+        }
+        var unused = first.id
+        for line in lines {
+            if matched[line.number] == nil, !free.isEmpty, !separate.contains(line.number) {
+                matched[line.number] = free.removeFirst()
+                result.doubtful.insert(line.number)
+            }
+            while decided.contains(where: { $0.id == unused }) { unused.occurrence += 1 }
+            let id = matched[line.number]?.id ?? unused
+            if id == unused { unused.occurrence += 1 }
+            result.ids[line.number] = id
+            occurrences[line.number] = id.occurrence > 0 ? id.occurrence : nil
+            counts[line.hash] = max(counts[line.hash] ?? 0, id.occurrence + 1)
+        }
+    }
+}

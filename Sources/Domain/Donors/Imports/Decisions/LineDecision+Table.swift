@@ -1,0 +1,123 @@
+package import DomainCore
+internal import KVStore
+
+/// The prefixes of decisions and their indexes. Every key ends with a ``LineID``.
+enum DecisionKeys {
+    static func all(of organization: OrganizationID) -> DomainKey { prefix(4, organization) }
+
+    static func decision(_ id: LineID, of organization: OrganizationID) -> DomainKey {
+        all(of: organization).appending(line: id)
+    }
+
+    static func lines(in upload: GiftImportID, of organization: OrganizationID) -> DomainKey {
+        prefix(5, organization).appending(upload)
+    }
+
+    static func claims(of money: MoneyReference, _ organization: OrganizationID) -> DomainKey {
+        prefix(6, organization).appending(byte: UInt8(money.kind.rawValue)).appending(money.id)
+    }
+
+    static func lines(from payer: UInt64, of organization: OrganizationID) -> DomainKey {
+        prefix(7, organization).appending(payer)
+    }
+
+    static func booked(by organization: OrganizationID) -> DomainKey { prefix(8, organization) }
+
+    private static func prefix(_ byte: UInt8, _ organization: OrganizationID) -> DomainKey {
+        DonorKeys.rows(.importIndexes, of: organization).appending(byte: byte)
+    }
+}
+
+extension DomainKey {
+    fileprivate func appending(line id: LineID) -> DomainKey { appending(id.digest).appending(UInt64(id.occurrence)) }
+}
+
+extension LineID {
+    fileprivate init(endOf key: [UInt8]) {
+        let number = { (bytes: ArraySlice<UInt8>) -> UInt64 in bytes.reduce(0) { $0 << 8 | UInt64($1) } }
+        self.init(digest: number(key.suffix(16).prefix(8)), occurrence: Int(clamping: number(key.suffix(8))))
+    }
+}
+
+extension LineDecision: TableRecord {
+    package static let table = RecordTable<LineDecision>(
+        TableDeclaration(
+            .importIndexes,
+            "line-decisions",
+            key: "organization │ 4 │ keyed digest of the line │ occurrence",
+            value: .record(LineDecision.self),
+            personalData: .deleted,
+            where: .byte(4...4, at: 8)
+        ),
+        indexes: [byImport, byClaim, byPayer, bookedByDay],
+        key: { DecisionKeys.decision($0.id, of: $0.organization) }
+    )
+
+    static let byImport = index(5, "import-decisions", key: "import │ line") { decision in
+        decision.appearances.map {
+            DecisionKeys.lines(in: $0.upload, of: decision.organization).appending(UInt64($0.line))
+        }
+    }
+
+    private static let byClaim = index(6, "money-decisions", key: "kind │ gift, sale or deposit") { decision in
+        decision.claims.map { DecisionKeys.claims(of: $0, decision.organization) }
+    }
+
+    private static let byPayer = index(7, "payer-decisions", key: "keyed digest │ latest day first") { decision in
+        guard let payer = decision.payer, decision.offlineGift != nil else { return [] }
+        return [DecisionKeys.lines(from: payer, of: decision.organization).appendingNewestFirst(decision.day)]
+    }
+
+    private static let bookedByDay = index(8, "booked-decisions", key: "latest day first") { decision in
+        guard decision.kind == .gift || decision.kind == .payment else { return [] }
+        return [DecisionKeys.booked(by: decision.organization).appendingNewestFirst(decision.day)]
+    }
+
+    private var day: UInt64 { UInt64(date.daysSince1970) }
+
+    private static func index(
+        _ byte: UInt8,
+        _ name: String,
+        key: String,
+        _ prefixes: @escaping @Sendable (LineDecision) -> [DomainKey]
+    ) -> TableIndex<LineDecision> {
+        TableIndex<LineDecision>(
+            .importIndexes,
+            name,
+            key: "organization │ \(byte) │ \(key) │ decision",
+            where: .byte(byte...byte, at: 8),
+            entries: { decision in prefixes(decision).map { IndexEntry($0.appending(line: decision.id)) } },
+            record: { DecisionKeys.decision(LineID(endOf: $0.keyBytes), of: OrganizationID(try $0.number(at: 0))) }
+        )
+    }
+}
+
+extension Snapshot {
+    /// Returns the decisions that still apply. A decision lapses if an undo has deleted its gift.
+    func decisions(_ ids: [LineID], of organization: OrganizationID) async throws -> [LineID: LineDecision] {
+        if ids.isEmpty { return [:] }
+        let keys = ids.map { DecisionKeys.decision($0, of: organization) }
+        let stored = try await optionalRecords(LineDecision.self, at: keys).compactMap(\.self)
+        let gifts = stored.compactMap(\.offlineGift)
+        let found = try await entries(at: gifts.map { DonorKeys.gift($0, of: organization) })
+        let deleted = Set(zip(gifts, found).filter { $1 == nil }.map(\.0))
+        let valid = stored.filter { $0.offlineGift.map(deleted.contains) != true }
+        return Dictionary(valid.map { ($0.id, $0) }) { first, _ in first }
+    }
+
+    /// Returns the first decisions under each prefix from ``DecisionKeys``.
+    func decisions(
+        under lists: [DomainKey],
+        limit: Int,
+        of organization: OrganizationID
+    ) async throws -> [[LineDecision]] {
+        let ids = try await firstKeys(under: lists, limit: limit).map { keys in keys.map { LineID(endOf: $0) } }
+        let found = try await decisions(Array(ids.joined()), of: organization)
+        return ids.map { list in list.compactMap { found[$0] } }
+    }
+
+    /// Returns the decisions that account for each item. An item has about one for each source of files.
+    func claims(of money: [MoneyReference], _ organization: OrganizationID) async throws -> [[LineDecision]] {
+        try await decisions(under: money.map { DecisionKeys.claims(of: $0, organization) }, limit: 8, of: organization)
+    }
+}

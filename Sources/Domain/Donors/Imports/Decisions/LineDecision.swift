@@ -1,0 +1,138 @@
+package import DomainCore
+internal import DomainTickets
+package import KVStore
+
+extension FeatureLevel {
+    /// Imports store a ``LineDecision`` for their lines, pay invoices and promises, and list what an undo keeps.
+    package static let lineDecisions: FeatureLevel = 6
+}
+
+/// What a line of a file is to the books. The same line in any later file gets the same decision.
+///
+/// It holds no text from the file, and finding it involves no donor record. It therefore survives a renaming, a
+/// bounce and an erasure. Outside bank statements, a line that became a gift needs none: ``ImportedRow`` counts it.
+package struct LineDecision: Record, Hashable {
+    /// The raw values are persisted.
+    package enum Kind: UInt64, Hashable, Sendable, CaseIterable {
+        case gift = 1
+        /// It paid an invoice or a promise.
+        case payment
+        /// The money was already in the books.
+        case recorded
+        /// It does not concern donors or guests.
+        case ignored
+        /// Outgoing money that refunds a gift of the same file.
+        case refund
+        /// It contradicts an imported gift, which staff chose to keep.
+        case unchanged
+
+        package var name: String { "\(self)" }
+
+        /// Whether it accounts for the line's money. The other kinds only repeat an answer.
+        package var isFinal: Bool { self != .refund && self != .unchanged }
+    }
+
+    /// The position of the line in one import.
+    package struct Appearance: Hashable, Sendable {
+        package let upload: GiftImportID
+        package let line: Int
+    }
+
+    private static let maxAppearances = 24
+    private static let maxBalances = 8
+
+    let organization: OrganizationID
+    let id: LineID
+    package internal(set) var kind: Kind
+    package let date: CalendarDate
+    /// Negative if the money went out.
+    package let money: Money
+    /// The ``ImportLayout/fingerprint`` of its first file.
+    let layout: UInt64
+    /// The gift that the line has booked. Beside the payment of an invoice, that is the excess.
+    var gift: OfflineGiftID?
+    /// The recorded money that it is, the promise that it paid, or the sale that it created.
+    package internal(set) var target: MoneyReference?
+    /// The id of the order whose invoice it paid.
+    var order: UInt64?
+    /// A keyed digest of the payer as the bank describes them, and the donor that this meant.
+    var payer: UInt64?
+    var donor: DonorID?
+    /// The running balances that statements have shown beside it.
+    private(set) var balances: [Int64] = []
+    /// The ids of recorded money that staff have said is another payment.
+    var declined: [UInt64] = []
+    /// The imports that contain it and are not undone, oldest first.
+    var appearances: [Appearance] = []
+    package var unknownFields = UnknownFields()
+
+    /// The offline gift that represents the whole line.
+    var offlineGift: OfflineGiftID? {
+        switch target?.kind {
+        case nil, .promise: gift
+        case .offlineGift: target.map { OfflineGiftID($0.id) }
+        default: nil
+        }
+    }
+
+    /// The recorded money that it accounts for.
+    var claims: [MoneyReference] {
+        [gift.map { MoneyReference($0) }, target?.kind.isDue == false ? target : nil].compactMap(\.self)
+    }
+
+    /// The id of the offline sale that it created.
+    var createdSale: ReservationID? {
+        kind == .payment && target?.kind == .sale ? target.map { ReservationID($0.id) } : nil
+    }
+
+    init(_ kind: Kind, _ id: LineID, _ payment: ImportedPayment, layout: UInt64, in upload: GiftImport) {
+        (organization, self.id, self.kind, self.layout) = (upload.organization, id, kind, layout)
+        date = payment.entry.date
+        money = Money(payment.isNegative ? -payment.entry.amount : payment.entry.amount, upload.currency)
+    }
+
+    mutating func add(_ appearance: Appearance, balance: Int64?) {
+        // The oldest imports are the least likely to be undone, and the newest the most likely to be opened.
+        if appearances.count == Self.maxAppearances { appearances.remove(at: Self.maxAppearances / 2) }
+        appearances.append(appearance)
+        if let balance, !balances.contains(balance) { balances = balances.suffix(Self.maxBalances - 1) + [balance] }
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        organization = try reader.id(1)
+        id = LineID(digest: try reader.number(2), occurrence: try reader.tally(3))
+        kind = try reader.choice(4)
+        date = try reader.day(5)
+        money = try reader.money(6)
+        layout = try reader.number(7)
+        gift = try reader.id(ifPresent: 8)
+        target = try reader.record(ifPresent: 9)
+        payer = try reader.number(ifPresent: 10)
+        donor = try reader.id(ifPresent: 11)
+        balances = try reader.numbers(12).map { Int64(bitPattern: $0) }
+        declined = try reader.numbers(13)
+        appearances = zip(try reader.numbers(14), try reader.numbers(15)).map {
+            Appearance(upload: GiftImportID($0), line: Int(clamping: $1))
+        }
+        order = try reader.number(ifPresent: 16)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.id(1, organization)
+        writer.number(2, id.digest)
+        writer.tally(3, id.occurrence)
+        writer.choice(4, kind)
+        writer.text(5, date.description)
+        writer.money(6, money)
+        writer.number(7, layout)
+        writer.id(8, gift)
+        writer.record(9, target)
+        writer.number(10, payer)
+        writer.id(11, donor)
+        writer.numbers(12, balances.map { UInt64(bitPattern: $0) })
+        writer.numbers(13, declined)
+        writer.numbers(14, appearances.map(\.upload.rawValue))
+        writer.numbers(15, appearances.map { UInt64($0.line) })
+        writer.number(16, order)
+    }
+}

@@ -1,0 +1,64 @@
+internal import DomainAccounts
+internal import DomainCore
+
+/// Identifies a line across an organization's files.
+struct LineID: Hashable, Sendable {
+    /// Of ``ImportRowReader/content(of:_:)``, under the organization's ``LineKey``.
+    let digest: UInt64
+    /// Numbers the lines that have the same content, from 0.
+    var occurrence: Int
+}
+
+/// An organization's random key for digests of lines and payers. It is created before the first decision is stored, so
+/// an organization without one needs no lookups.
+struct LineKey {
+    private let key: DonorDigest
+    private let secrets: any SecretMaker
+
+    init?(_ book: ContactBook?, _ secrets: any SecretMaker) {
+        guard let bytes = book?.lineKey else { return nil }
+        (key, self.secrets) = (DonorDigest(bytes: bytes), secrets)
+    }
+
+    func digest(of bytes: some Sequence<UInt8>) -> UInt64 { secrets.donorDigest(of: Array(bytes), after: key).short }
+}
+
+extension ImportRowReader {
+    /// Returns the facts that identify a row, or nil if it cannot be read. Stored digests depend on this format.
+    ///
+    /// They do not depend on the cause, the file's encoding and notations, or the order of its columns.
+    func content(of reading: RowClassifier.Reading, _ cells: [String]) -> [UInt8]? {
+        guard let payment = reading.payment else { return nil }
+        let (entry, id) = (payment.entry, payment.transactionID ?? "")
+        let day = !id.isEmpty && TransactionSlots.isFromGateway(id) ? 0 : payment.writtenDate.daysSince1970
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(96)
+        bytes.append(reading.role == .unpaid ? 2 : payment.isNegative ? 1 : 0)
+        bytes += currency.code.utf8
+        withUnsafeBytes(of: (Int64(day).bigEndian, entry.amount.bigEndian)) { bytes += $0 }
+        bytes.appendFolded(statement.account(in: cells))
+        // Two platforms may both number their payments from 1.
+        if id.utf8.count >= 8 { return bytes + id.utf8 }
+        let note = statement.hasBankHeaders && entry.note != payment.description ? entry.note : nil
+        for text in [entry.donor?.name, payment.description, entry.donor?.email, entry.reference, note, id] {
+            if let text { bytes.appendFolded(text) }
+        }
+        return bytes
+    }
+}
+
+extension [UInt8] {
+    /// Ignores case, accents, spacing and punctuation, and the leading zeros that a spreadsheet drops.
+    fileprivate mutating func appendFolded(_ text: String) {
+        let start = count
+        for byte in (text.utf8.allSatisfy { $0 < 0x80 } ? text : text.searchable).utf8 {
+            switch byte {
+            case UInt8(ascii: "0"): if count > start { append(byte) }
+            case UInt8(ascii: "A")...UInt8(ascii: "Z"): append(byte | 0x20)
+            case UInt8(ascii: "1")...UInt8(ascii: "9"), UInt8(ascii: "a")...UInt8(ascii: "z"), 0x80...: append(byte)
+            default: break
+            }
+        }
+        if count > start { append(0) }
+    }
+}

@@ -1,0 +1,82 @@
+internal import DomainCore
+internal import DomainTickets
+internal import KVStore
+
+/// A line that pays an invoice or a promise, with the same effects as a payment that staff record.
+struct LinePayment {
+    let decision: LineDecision
+    let due: MoneyReference
+    /// The part of the line that was due when staff confirmed it. The rest is an ordinary gift.
+    let amount: Int64
+    let entry: OfflineGiftEntry
+    /// The payer's record, if it is known.
+    let contact: DonorID?
+
+    /// Returns the completed decision. Returns nil, and writes nothing, if less is due by now.
+    ///
+    /// - Parameter book: The caller saves it.
+    func write(for upload: GiftImport, in book: DonorBook, _ context: DonorContext) async throws -> LineDecision? {
+        guard let event = due.event else { return nil }
+        var (decision, entry, contact) = (decision, entry, contact)
+        if due.kind == .invoice {
+            guard let sale = try await payInvoice(of: event, for: upload, in: book.txn, context) else { return nil }
+            (decision.target, decision.order) = (MoneyReference(.sale, sale.id.rawValue), due.id)
+            (entry.amount, entry.refunds) = (entry.amount - amount, [])
+            if entry.amount == 0 { return decision }
+        } else {
+            guard let promise = try await context.promises?.promise(due, in: book.txn, book.reader.snapshot),
+                promise.due >= amount
+            else { return nil }
+            decision.target = due
+            if let person = promise.person, entry.donor.map({ $0.personName.mayBe(person.personName) }) ?? true {
+                (entry.donor, entry.showsName) = (person, promise.showsName)
+                contact = try await record(of: promise.user, named: person.name, in: book) ?? contact
+            }
+        }
+        let id: OfflineGiftID = try await context.services.ids.mint()
+        var gift = OfflineGift(
+            id,
+            entry,
+            from: contact,
+            to: event,
+            of: upload.organization,
+            in: upload.currency,
+            at: book.now
+        )
+        (gift.importID, gift.row) = (upload.id, .zero)
+        gift.certifiedElsewhere = upload.layout?.rules?.certifiedElsewhere ?? false
+        gift = try await book.add([(gift, contact == nil ? entry.donor : nil)])[0]
+        if due.kind == .promise { try await context.promises?.apply(gift, to: due, in: book.txn) }
+        (decision.gift, decision.donor) = (gift.id, gift.contact)
+        return decision
+    }
+
+    private func payInvoice(
+        of event: EventID,
+        for upload: GiftImport,
+        in txn: Transaction,
+        _ context: DonorContext
+    ) async throws -> OfflineSale? {
+        guard let holder = due.holder, let user = upload.actor,
+            let order = try await txn.reservation(ReservationID(due.id), of: holder), order.outstanding >= amount
+        else { return nil }
+        let method = OfflineSale.Method(rawValue: entry.method.rawValue) ?? .transfer
+        let reference = entry.reference?.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        let payment = OfflineSale.Entry(amount: amount, method: method, date: entry.date, reference: reference)
+        let id = ReservationID(try await context.services.ids.mint(at: [Home(of: event)])[0])
+        do {
+            return try await context.orders.addPayment(payment, to: order, newID: id, by: user, in: txn)
+        } catch is DomainError {
+            // For example, a card payment is in progress. The rest of the import must not wait for it.
+            return nil
+        }
+    }
+
+    /// Returns the user's own donor record, which their erasure finds.
+    private func record(of user: UserID?, named name: String, in book: DonorBook) async throws -> DonorID? {
+        guard let user, let id = try await book.reader.record(of: user, named: name) else { return nil }
+        book.txn.requireNotErased(user)
+        try await book.enroll([id])
+        return id
+    }
+}

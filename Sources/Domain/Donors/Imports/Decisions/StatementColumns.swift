@@ -1,0 +1,54 @@
+internal import DomainCore
+
+/// The columns that only a bank statement has. They are found by their headers, and cannot be chosen.
+struct StatementColumns {
+    private static let balances = ImportVocabulary.set("balance saldo solde kontostand")
+    private static let accounts = ImportVocabulary.set(
+        "accountnumber account auftragskonto ibanauftragskonto rekening numerodecompte"
+    )
+    /// Earlier ones are preferred.
+    private static let descriptions = """
+        transactiondescription description narrative transactiondetails details memo verwendungszweck \
+        vorgangverwendungszweck libelle concepto omschrijving
+        """.split(separator: " ").map { String($0) }
+    private static let otherBankHeaders = ImportVocabulary.set(
+        """
+        sortcode paidin moneyin postingdate valuedate subcategory buchungstag wertstellung valutadatum tegenrekening \
+        dateoperation datedevaleur fechavalor
+        """
+    )
+
+    private(set) var hasBankHeaders = false
+    /// Whether staff have said that the file is their bank's or, until they answer, whether its headers suggest it.
+    private(set) var isStatement = false
+    private(set) var descriptionIndex: Int?
+    private var balanceIndex: Int?
+    private var accountIndex: Int?
+
+    init(_ layout: ImportLayout) {
+        guard let rules = layout.rules, rules.keepsDecisions else { return }
+        let words = layout.headers.map { ImportColumn.withoutUnits($0.searchWords) }
+        let titles = layout.headers.map { $0.searchWords.joined() }
+        let balance = words.firstIndex { $0.contains(where: Self.balances.contains) }
+        let isSuggested =
+            balance != nil || layout.columns[.debit] != nil || titles.contains(where: Self.otherBankHeaders.contains)
+        // Payment services show a balance too, but no bank knows the payer's email address.
+        hasBankHeaders = isSuggested && layout.columns[.email] == nil
+        isStatement = rules.isBank ?? hasBankHeaders
+        guard isStatement || hasBankHeaders else { return }
+        balanceIndex = balance
+        accountIndex = titles.firstIndex(where: Self.accounts.contains)
+        descriptionIndex = Self.descriptions.compactMap { titles.firstIndex(of: $0) }.first
+        if descriptionIndex == layout.columns[.name] { descriptionIndex = nil }
+    }
+
+    func description(in cells: [String]) -> String { cell(descriptionIndex, cells) }
+
+    func balance(in cells: [String]) -> String { cell(balanceIndex, cells) }
+
+    func account(in cells: [String]) -> String { cell(accountIndex, cells) }
+
+    private func cell(_ index: Int?, _ cells: [String]) -> String {
+        index.flatMap { $0 < cells.count ? cells[$0] : nil } ?? ""
+    }
+}

@@ -1,0 +1,116 @@
+internal import DomainCore
+
+extension ImportRules {
+    private static let maxChoices = 2_000
+    /// These keep an import within one value.
+    static let maxNamedDonors = 500
+    private static let maxRecalledLines = 20_000
+
+    mutating func answer(
+        _ correction: GiftImports.Correction,
+        _ questions: [Int: ImportPlan.Question],
+        _ errors: inout ValidationErrorCollector
+    ) {
+        func rule(_ choices: [ImportAnswer]) -> String {
+            "must be one of " + choices.map(\.name).joined(separator: ", ")
+        }
+        // Other choices may have ended a question, and its answer must not meet a later one.
+        let repeated = answers
+        answers = answers.filter { questions[$0.key] != nil }
+        for (index, (line, answer)) in correction.answers.enumerated() {
+            if answer == .ignore && excludedLines.contains(line) || answer == .separate && separateLines.contains(line)
+            {
+                continue
+            }
+            if let choices = questions[line]?.choices(self) {
+                if !choices.contains(answer) {
+                    errors.add("/answers/\(index)/answer", "unknown-value", rule(choices))
+                }
+                set(answer, of: line)
+            } else if repeated[line] != answer {
+                errors.add("/answers/\(index)/line", "unknown-value", "must be the line of a row with a question")
+            }
+        }
+        let answered = Set(correction.answers.map(\.line))
+        for question in questions.values where question.answer(self) == nil && !answered.contains(question.line) {
+            let proposal = correction.acceptsProposals ? question.proposal : nil
+            if let answer = proposal ?? correction.otherAnswers[question.doubt] { set(answer, of: question.line) }
+        }
+        for doubt in ImportDoubt.ofRows {
+            guard let answer = correction.otherAnswers[doubt] else { continue }
+            if !doubt.choices.contains(answer) {
+                errors.add("/otherAnswers/\(doubt.name)", "unknown-value", rule(doubt.choices))
+            }
+        }
+    }
+
+    private mutating func set(_ answer: ImportAnswer, of line: Int) {
+        answers[line] = nil
+        switch answer {
+        case .ignore: untick(line)
+        case .separate: separateLines.insert(line)
+        default: answers[line] = answer
+        }
+    }
+
+    private mutating func untick(_ line: Int) {
+        excludedLines.insert(line)
+        retickedLines.remove(line)
+    }
+
+    /// Repeats what staff have answered about a line in an earlier import, unless they have answered again.
+    mutating func recall(_ decision: LineDecision, for line: Int) {
+        guard excludedLines.count + answers.count < Self.maxRecalledLines else { return }
+        switch decision.kind {
+        case .ignored: if !retickedLines.contains(line) { excludedLines.insert(line) }
+        case .refund: answers[line] = answers[line] ?? .deduct
+        case .unchanged: answers[line] = answers[line] ?? .skip
+        case .gift, .payment, .recorded: break
+        }
+    }
+
+    /// Removes the answers that would now confirm something that staff have not seen.
+    mutating func removeAnswers(to shown: [Int: ImportPlan.Question], changedIn questions: [Int: ImportPlan.Question]) {
+        for (line, new) in questions {
+            guard let old = shown[line], let answer = answers[line] else { continue }
+            let isRecordedNow = old.match == nil && new.proposal == .skip
+            let isChanged =
+                switch answer {
+                case .pay: old.due != new.due || new.dueAmount < old.dueAmount
+                case .assign: old.donorChoice(self) != new.donorChoice(self)
+                default: false
+                }
+            if isChanged || isRecordedNow { answers[line] = nil }
+        }
+    }
+
+    mutating func choose(
+        _ correction: GiftImports.Correction,
+        listed: [ImportValue],
+        _ errors: inout ValidationErrorCollector
+    ) {
+        let values = Dictionary(listed.map { ($0.id, $0) }) { first, _ in first }
+        for (index, (id, isIncluded)) in correction.values.enumerated() {
+            if let value = values[id] {
+                choices[value.number] = isIncluded == value.isIncludedByDefault ? nil : isIncluded
+            } else if UInt64(id, radix: 36).flatMap({ choices[$0] }) != isIncluded {
+                errors.add("/values/\(index)/id", "unknown-value", "must be the id of one of the preview's values")
+            }
+        }
+        // Lines that earlier imports have left out may exceed the limit.
+        let limit = max(Self.maxExcludedLines, excludedLines.count)
+        for (line, isIncluded) in correction.lines {
+            if !isIncluded {
+                untick(line)
+            } else if excludedLines.remove(line) != nil, keepsDecisions {
+                retickedLines.insert(line)
+            }
+        }
+        if choices.count > Self.maxChoices {
+            errors.add("/values", "too-many", "must change at most \(Self.maxChoices) values")
+        }
+        if excludedLines.count > limit || retickedLines.count > Self.maxRecalledLines {
+            errors.add("/lines", "too-many", "must leave out at most \(Self.maxExcludedLines) rows in all")
+        }
+    }
+}

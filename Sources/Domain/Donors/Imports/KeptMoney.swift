@@ -1,0 +1,50 @@
+package import DomainCore
+
+/// A gift or a payment for tickets that undoing its import has left in the books.
+package struct KeptMoney: Record, Hashable {
+    /// What relies on it. The raw values are persisted.
+    package enum Reason: UInt64, Hashable, Sendable, CaseIterable {
+        case otherImport = 1
+        case deposit
+        /// A receipt or statement that the donor has, or a Gift Aid claim.
+        case document
+        /// A refund, bounce or correction that staff have recorded.
+        case staff
+        case promise
+
+        package var name: String { self == .otherImport ? "import" : "\(self)" }
+    }
+
+    package static let maxListed = 100
+
+    package let id: MoneyReference
+    package let amount: Int64
+    package let date: CalendarDate
+    package let reason: Reason
+    package var unknownFields = UnknownFields()
+
+    init(_ id: MoneyReference, amount: Int64, on date: CalendarDate, because reason: Reason) {
+        (self.id, self.amount, self.date, self.reason) = (id, amount, date, reason)
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        id = try reader.record(1)
+        amount = try reader.signed(2)
+        date = try reader.day(3)
+        reason = try reader.choice(4)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.record(1, id)
+        writer.signed(2, amount)
+        writer.text(3, date.description)
+        writer.choice(4, reason)
+    }
+}
+
+extension GiftImport {
+    mutating func keep(_ money: KeptMoney) {
+        keptCount += 1
+        if kept.count < KeptMoney.maxListed { kept.append(money) }
+    }
+}

@@ -1,0 +1,182 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import KVStore
+
+/// Finds the recorded and expected money that lines may be: by reference, and then by amount, name and day.
+///
+/// It reaches gifts through the line's donors, so its cost does not grow with the history. It cannot find an anonymous
+/// online gift, which is in no donor's list. Offline gifts without a donor take a limited scan of the lines' days.
+final class MoneyMatcher {
+    /// A transfer takes days. Less than a week, so that a weekly gift does not resemble the one before it.
+    static let maxDays = 5
+    /// The offline gifts that one file may scan.
+    private static let maxScannedGifts = (statement: 20_000, other: 2_000)
+    private static let maxScannedMatches = 16
+
+    private let upload: GiftImport
+    private let context: DonorContext
+    private let hasDecisions: Bool
+    private var loaded: MoneyCatalog?
+    private var scanBudget: Int
+
+    private var organization: OrganizationID { upload.organization }
+
+    init(_ upload: GiftImport, hasDecisions: Bool, _ context: DonorContext) {
+        (self.upload, self.hasDecisions, self.context) = (upload, hasDecisions, context)
+        scanBudget = upload.isStatement ? Self.maxScannedGifts.statement : Self.maxScannedGifts.other
+    }
+
+    /// Loads the catalog at most twice: for the first lines, and in full if later ones are older.
+    func catalog(from day: Int, _ snapshot: Snapshot) async throws -> MoneyCatalog {
+        if let loaded, loaded.query.since.daysSince1970 <= max(0, day - MoneyCatalog.maxDaysByReference) {
+            return loaded
+        }
+        let catalog = try await MoneyCatalog(for: upload, from: loaded == nil ? day : 0, snapshot, context)
+        loaded = catalog
+        return catalog
+    }
+
+    func matches(of lines: [LineFacts], _ snapshot: Snapshot) async throws -> [LineMatches] {
+        guard let firstDay = lines.map(\.day).min() else { return [] }
+        let catalog = try await catalog(from: firstDay, snapshot)
+        let finder = DonorFinder(of: organization, in: snapshot)
+        let donors = try await finder.donors(of: lines)
+        let gifts = try await finder.gifts(of: donors, near: lines.map(\.day))
+        var all = zip(lines, donors).map { line, donors in
+            let own = donors.flatMap { gifts[$0.id] ?? [] }.compactMap { match(line, $0) }
+            let recorded = own + catalog.recorded(like: line, from: donors)
+            return LineMatches(recorded: recorded, due: catalog.due(like: line, from: donors), donors: donors)
+        }
+        let unrelated = try await addScannedGifts(to: &all, lines, events: catalog.query.events, finder.reader)
+        try await addAliases(to: &all, lines, among: unrelated, snapshot)
+        if hasDecisions { try await applyClaims(to: &all, lines, snapshot) }
+        for index in all.indices {
+            all[index].recorded.sort { ($0.basis, $0.distance, $0.id.id) < ($1.basis, $1.distance, $1.id.id) }
+        }
+        return all
+    }
+
+    private func match(_ line: LineFacts, _ gift: DonorFinder.Gift) -> MoneyMatch? {
+        let distance = abs(gift.day - line.day)
+        guard distance <= Self.maxDays, gift.money == Money(line.entry.amount, upload.currency) else { return nil }
+        let reference = MoneyReference(gift.offline == nil ? .onlineGift : .offlineGift, gift.id)
+        var match = MoneyMatch(id: reference, basis: .name, distance: distance, row: gift.offline?.row?.short)
+        guard let id = line.transactionID else { return match }
+        let isFromGateway = line.isFromGateway
+        // Only a charge that reconciliation has not seen yet can be this site's without being recognized.
+        guard let offline = gift.offline else { return isFromGateway && !id.hasPrefix("ch_") ? nil : match }
+        guard let other = offline.reference else { return match }
+        if other != id { return isFromGateway && TransactionSlots.areDistinct(id, other) ? nil : match }
+        // A standing order.
+        if !isFromGateway, distance > 0, offline.importID != nil { return nil }
+        if isFromGateway || distance == 0 && upload.layout?.rules?.funds.isEmpty == false { match.basis = .id }
+        return match
+    }
+
+    // MARK: Gifts outside the donors' lists
+
+    /// Adds void gifts, gifts without a donor, and any gift for a line without a name.
+    ///
+    /// - Returns: For each line, other donors' gifts of its amount.
+    private func addScannedGifts(
+        to all: inout [LineMatches],
+        _ lines: [LineFacts],
+        events: [EventID],
+        _ reader: DonorReader
+    ) async throws -> [[MoneyMatch]] {
+        let gifts = try await scanGifts(near: lines, events: events, reader.snapshot)
+        try await reader.load(gifts.compactMap(\.contact))
+        let byAmount = Dictionary(grouping: gifts, by: \.money.amount)
+            .mapValues { Dictionary(grouping: $0, by: \.date.daysSince1970) }
+        var unrelated = [[MoneyMatch]](repeating: [], count: lines.count)
+        for (index, line) in lines.enumerated() {
+            guard let byDay = byAmount[line.entry.amount] else { continue }
+            let days = (0...Self.maxDays).flatMap { $0 == 0 ? [line.day] : [line.day - $0, line.day + $0] }
+            let isNameless = line.entry.donor == nil && all[index].donors.isEmpty
+            for gift in days.lazy.flatMap({ byDay[$0] ?? [] }).prefix(Self.maxScannedMatches) {
+                guard var match = match(line, .init(gift)), !all[index].recorded.contains(where: { $0.id == match.id })
+                else { continue }
+                let owner = gift.contact.flatMap { reader.records[$0]?.root }
+                let isOwn = all[index].donors.contains { $0.id == owner }
+                if match.basis == .name { match.basis = isNameless && owner == nil ? .anonymity : .amount }
+                if isOwn, gift.payment.bouncedOn != nil { match.basis = .total }
+                if isOwn || match.isSettled || (isNameless || owner == nil) && !gift.isVoid {
+                    all[index].recorded.append(match)
+                } else {
+                    unrelated[index].append(match)
+                }
+            }
+        }
+        return unrelated
+    }
+
+    private func scanGifts(
+        near lines: [LineFacts],
+        events: [EventID],
+        _ snapshot: Snapshot
+    ) async throws -> [OfflineGift] {
+        guard upload.keepsDecisions, scanBudget > 0, let first = lines.map(\.day).min(),
+            let last = lines.map(\.day).max()
+        else { return [] }
+        let ranges = events.map { DonorFinder.range(near: first...last, in: DonorKeys.gifts(to: $0, of: organization)) }
+        let keys = try await snapshot.firstKeys(in: ranges, limit: scanBudget).joined().prefix(scanBudget)
+        let ids = try keys.map { try DonorKeys.listed($0).gift }
+        scanBudget -= ids.count
+        let amounts = Set(lines.map(\.entry.amount))
+        return try await snapshot.offlineGifts(withIDs: ids, of: organization).compactMap(\.self)
+            .filter { amounts.contains($0.money.amount) && !$0.isVoidedByImport }
+    }
+
+    // MARK: Earlier answers
+
+    /// - Parameter unrelated: They count only with an alias: the gift's donor has changed since the answer.
+    private func addAliases(
+        to all: inout [LineMatches],
+        _ lines: [LineFacts],
+        among unrelated: [[MoneyMatch]],
+        _ snapshot: Snapshot
+    ) async throws {
+        var lookups: [(line: Int, match: MoneyMatch, key: DomainKey)] = []
+        for (index, line) in lines.enumerated() {
+            guard let content = line.content else { continue }
+            for match in all[index].recorded + unrelated[index] where !match.isSettled {
+                let alias = ImportedRow.aliasKey(of: content, for: match.id.id, context.secrets)
+                lookups.append((index, match, DonorKeys.row(alias, of: organization)))
+            }
+        }
+        for (lookup, entry) in zip(lookups, try await snapshot.entries(at: lookups.map(\.key))) where entry != nil {
+            var match = lookup.match
+            match.basis = .alias
+            all[lookup.line].recorded = [match] + all[lookup.line].recorded.filter { $0.id != match.id }
+        }
+    }
+
+    /// A bank lists each payment once, so money that one of its lines accounts for is no other day's line. On the same
+    /// day, or in a spreadsheet, the line may have been edited.
+    private func applyClaims(to all: inout [LineMatches], _ lines: [LineFacts], _ snapshot: Snapshot) async throws {
+        var seen: Set<MoneyReference> = []
+        let ids = all.flatMap(\.recorded).map(\.id).filter { seen.insert($0).inserted }
+        let claims = Dictionary(uniqueKeysWithValues: zip(ids, try await snapshot.claims(of: ids, organization)))
+        let (layout, isStatement) = (upload.layout?.fingerprint, upload.isStatement)
+        for (index, line) in lines.enumerated() {
+            all[index].recorded = all[index].recorded.compactMap { match in
+                guard match.basis != .id, let claim = claims[match.id]?.first(where: { $0.layout == layout }) else {
+                    return match
+                }
+                if isStatement, claim.date != line.entry.date { return nil }
+                return MoneyMatch(
+                    id: match.id,
+                    basis: .amount,
+                    distance: match.distance,
+                    row: match.row,
+                    isClaimed: true
+                )
+            }
+        }
+    }
+}
+
+extension OfflineGift {
+    /// A gift that staff have voided keeps its row.
+    var isVoidedByImport: Bool { isVoid && importID != nil && row == nil }
+}

@@ -1,0 +1,65 @@
+package import DomainCore
+package import DomainTickets
+package import KVStore
+
+/// A capability that records or expects money which a line of an imported file may be, or that depends on imported gifts.
+package protocol MoneyProvider: Capability {
+    /// Returns at most ``MoneyQuery/limit`` items of each kind, preferring the latest.
+    static func money(matching query: MoneyQuery, in snapshot: Snapshot) async throws -> [MoneyItem]
+
+    /// Returns the gifts and the donors of gifts that an undo must keep.
+    static func reliance(
+        on gifts: [OfflineGift],
+        of organization: OrganizationID,
+        in snapshot: Snapshot
+    ) async throws -> GiftReliance
+
+    /// Returns whether the capability has a deposit that contains an offline sale.
+    static func isDeposited(
+        _ sale: ReservationID,
+        of organization: OrganizationID,
+        in snapshot: Snapshot
+    ) async throws -> Bool
+}
+
+extension MoneyProvider {
+    package static func isDeposited(_: ReservationID, of _: OrganizationID, in _: Snapshot) async throws -> Bool {
+        false
+    }
+}
+
+/// The capability whose promises an imported gift can pay.
+package protocol PromiseProvider: MoneyProvider {
+    /// - Parameter snapshot: For reading the person's name.
+    static func promise(_ id: MoneyReference, in txn: Transaction, _ snapshot: Snapshot) async throws -> OpenPromise?
+
+    /// Deleting or voiding the gift reverses this.
+    static func apply(_ gift: OfflineGift, to promise: MoneyReference, in txn: Transaction) async throws
+}
+
+/// `person` is nil for a guest without a name, and `user` for one without an email address.
+package typealias OpenPromise = (due: Int64, person: ContactDetails?, user: UserID?, showsName: Bool)
+
+package struct MoneyQuery: Sendable {
+    package static let limit = 2_000
+
+    package let organization: OrganizationID
+    /// Newest first.
+    package let events: [EventID]
+    /// Money that was received earlier can be omitted.
+    package let since: CalendarDate
+    package let includesUndeposited: Bool
+}
+
+package struct GiftReliance: Sendable {
+    package var gifts: [OfflineGiftID: KeptMoney.Reason] = [:]
+    package var donors: Set<DonorID> = []
+
+    package init() {}
+}
+
+extension DonorContext {
+    var moneyProviders: [any MoneyProvider.Type] { bookObservers.compactMap { $0 as? any MoneyProvider.Type } }
+
+    var promises: (any PromiseProvider.Type)? { bookObservers.compactMap { $0 as? any PromiseProvider.Type }.first }
+}

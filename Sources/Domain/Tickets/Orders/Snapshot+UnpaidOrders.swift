@@ -1,0 +1,23 @@
+package import DomainCore
+package import KVStore
+
+extension Snapshot {
+    /// Returns up to `limit` unpaid orders, in the order of their events. It checks no permission.
+    package func unpaidOrders(at events: [EventID], limit: Int) async throws -> [Reservation] {
+        var orders: [Reservation] = []
+        for list in try await nonEmptyLists(events.map { Table.unpaidOrders.rows(ownedBy: $0) })
+        where orders.count < limit {
+            orders += try await all(Reservation.unpaid, under: list).collect(limit: limit - orders.count).items.map(
+                \.record
+            )
+        }
+        return orders
+    }
+
+    /// Returns the reservations that exist, in order.
+    package func reservations(anyHolder ids: [ReservationID]) async throws -> [Reservation] {
+        let holders: [ReservationHolder?] = try await optionalRecords(at: ids.map { TicketKeys.holder(of: $0) })
+        let found: [Reservation?] = try await optionalRecords(at: holders.compactMap { $0?.reservationKey })
+        return found.compactMap(\.self)
+    }
+}

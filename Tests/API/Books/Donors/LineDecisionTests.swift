@@ -1,0 +1,141 @@
+import Domain
+import HTTPTypes
+import KVStore
+import ModelStore
+import TestAssertions
+import Testing
+
+@testable import APITestSupport
+
+@Suite struct LineDecisionTests {
+    private static let tom = "2031-03-06,Tom Shaw,,100.00,,100.00"
+
+    @Test(arguments: ["bounce", "rename", "delete"], [false, true])
+    func anAnswerOutlastsChangesOfTheGiftAndItsDonor(change: String, isFromLevel5: Bool) async throws {
+        try await TreasurerScene.run { scene in
+            if isFromLevel5 { scene.server.backend.level = .importPlans }
+            let (gift, donor) = try await scene.recordTransfer(10_000, from: "Tom Shaw")
+            let (header, row) = ("Date,Name,Amount", "2031-03-06,Tom Shaw,100")
+            let first = try await scene.previewStatement([row], header: header)
+            try await scene.json(.patch, first, #"{"otherAnswers": {"probablyKnown": "skip"}}"#)
+            try await scene.create(first + "/confirm")
+            scene.server.backend.level = .newest
+            switch change {
+            case "bounce": try await scene.void(gift)
+            case "rename": try await scene.json(.patch, scene.uri + "/donors/\(donor)", #"{"name": "Thomas Reed"}"#)
+            default: try await scene.json(.delete, scene.uri + "/contacts/\(donor)")
+            }
+            try await scene.runJobs()
+            try await scene.expectNoEffect(of: scene.previewStatement([row], header: header))
+        }
+    }
+
+    @Test func anUntickedLineStaysOutUntilItIsTickedAgain() async throws {
+        try await TreasurerScene.run { scene in
+            let rows = [Self.tom, "2031-03-07,County Council,,900.00,,1000.00"]
+            try await scene.confirmStatement(scene.previewStatement(rows), #""lines": [{"line": 3, "include": false}]"#)
+            expect(try await scene.items("/gifts").map { $0["method"].string } == ["transfer"])
+            try await scene.expectNoEffect(of: scene.previewStatement(rows.reversed()))
+            try await scene.confirmStatement(scene.previewStatement(rows), #""lines": [{"line": 3, "include": true}]"#)
+            expect(try await scene.validGifts() == ["County Council 90000", "Tom Shaw 10000"])
+            try await scene.expectNoEffect(of: scene.previewStatement(rows.reversed()))
+        }
+    }
+
+    @Test func anEqualLineWithAnotherBalanceMayBeASecondPayment() async throws {
+        try await TreasurerScene.run { scene in
+            let (second, third) = ("2031-03-06,Tom Shaw,,100.00,,200.00", "2031-03-06,Tom Shaw,,100.00,,300.00")
+            try await scene.confirmStatement(scene.previewStatement([Self.tom]))
+            let upload = try await scene.previewStatement([second])
+            expect(try await scene.openQuestions(of: upload) == ["2 secondPayment -"])
+            try await scene.confirmStatement(upload, #""answers": [{"line": 2, "answer": "separate"}]"#)
+            try await scene.confirmStatement(scene.previewStatement([third, second, Self.tom]))
+            expect(try await scene.validGifts().count == 3)
+            try await scene.expectNoEffect(of: scene.previewStatement([second, third]))
+        }
+    }
+
+    @Test func aDescriptionIsAssignedToItsDonorOnce() async throws {
+        try await TreasurerScene.run { scene in
+            let ada = try await scene.recordTransfer(5_000, from: "Ada Alder", on: "2026-10-14").donor
+            let file = String(decoding: try DonorWorld.sampleExport("standing-order-in-description.csv"), as: UTF8.self)
+            let rows = file.split(whereSeparator: \.isNewline).map { String($0) }
+            let first = try await scene.previewStatement(Array(rows[1...]), header: rows[0])
+            let type = try #require(try await scene.json(.get, first)["values"].array?.first?["id"].string)
+            try await scene.json(.patch, first, #"{"values": [{"id": "\#(type)", "include": true}]}"#)
+            expect(
+                try await scene.openQuestions(of: first) == [
+                    "2 donor assign", "3 donor assign", "4 probablyKnown skip",
+                ]
+            )
+            try await scene.confirmStatement(first)
+
+            let later = [rows[1].replacing("14/12/2026", with: "02/01/2027").replacing("14DEC26", with: "02JAN27")]
+            let strangers = ["03", "04"].map { "\($0)/02/2027,FPI,'00-00-00,00000000,BIRCH B \($0),,7.00,7\($0).00" }
+            let second = try await scene.previewStatement(later + strangers, header: rows[0])
+            expect(try await scene.openQuestions(of: second) == ["3 donor -", "4 donor -"])
+            try await scene.confirmStatement(second, #""donors": [{"line": 3, "name": "Ben Birch"}]"#)
+            expect(
+                try await scene.validGifts() == Array(repeating: "Ada Alder 5000", count: 4) + [
+                    "Ben Birch 700", "Ben Birch 700",
+                ]
+            )
+            expect(try await scene.items("/donors").count == 2)
+
+            try await scene.json(.delete, scene.uri + "/contacts/\(ada)")
+            let third = try await scene.previewStatement(
+                [rows[1], rows[1].replacing("2026", with: "2027")],
+                header: rows[0]
+            )
+            expect(try await scene.openQuestions(of: third) == ["3 donor -"])
+        }
+    }
+
+    @Test func anotherDonorKeepsTheGiftAndGetsLaterLines() async throws {
+        try await TreasurerScene.run { scene in
+            let upload = try await scene.confirmStatement(scene.previewStatement([Self.tom]))
+            let gift = try await scene.items("/gifts").first?["id"]
+            try await scene.json(.put, upload + "/decisions/2", #"{"decision": "gift", "name": "Mia Shaw"}"#)
+            expect(try await scene.items("/gifts").first?["id"] == gift)
+            let next = try await scene.previewStatement(["2031-03-09,Tom Shaw,,100.00,,200.00"])
+            try await scene.confirmStatement(next, #""answers": []"#)
+            expect(try await scene.validGifts() == ["Mia Shaw 10000", "Mia Shaw 10000"])
+        }
+    }
+
+    @Test func aRecordedRefundIsNotDeductedFromAnotherGift() async throws {
+        try await TreasurerScene.run { scene in
+            let gift = try await scene.recordTransfer(7_000, from: "Tom Shaw", on: "2031-02-01").gift
+            try await scene.create(
+                scene.uri + "/offline-gifts/\(gift)/refunds",
+                #"{"amount": 3000, "date": "2031-03-07"}"#
+            )
+            let rows = [Self.tom, "2031-03-08,Tom Shaw,,,30.00,70.00", "2031-03-09,Tom Shaw,,,5.00,65.00"]
+            let upload = try await scene.previewStatement(rows)
+            try await scene.json(.patch, upload, #"{"bank": true}"#)
+            expect(try await scene.openQuestions(of: upload) == ["3 refund skip", "4 refund -"])
+            try await scene.confirmStatement(upload, #""acceptProposals": true, "otherAnswers": {"refund": "deduct"}"#)
+            expect(try await scene.validGifts() == ["Tom Shaw 4000", "Tom Shaw 9500"])
+            try await scene.expectNoEffect(of: scene.previewStatement(rows.reversed()))
+        }
+    }
+
+    @Test func aDepositThatIsRecordedAfterItsLineOffersThatLine() async throws {
+        try await TreasurerScene.run { scene in
+            let cheques = try await [scene.cheque(10_000), scene.cheque(20_000)]
+            let upload = try await scene.previewStatement(["2031-03-09,Counter credit,,300.00,,300.00"])
+            expect(try await scene.openQuestions(of: upload) == ["2 probablyKnown -"])
+            try await scene.confirmStatement(upload, #""otherAnswers": {"probablyKnown": "book"}"#)
+            let deposit = try #require(try await scene.deposit(cheques).json["id"].string)
+
+            let browser = try await scene.browser()
+            let path = "/organizations/\(scene.organization)/books/deposits/\(deposit)"
+            let form = try await browser.open(path).form(scene.importPage(upload) + "/decisions")
+            try await browser.send(form, ["decision": "recorded deposit \(deposit)"]).text.expect(
+                has: "Already recorded as a deposit"
+            )
+            expect(try await scene.validGifts().count == 2)
+            expect(try await !browser.open(path).text.contains("May count twice"))
+        }
+    }
+}

@@ -1,0 +1,151 @@
+import Foundation
+import HTTPTypes
+import TestAssertions
+import Testing
+
+@testable import APITestSupport
+
+/// Acme has paid 1,000 of an invoice of 2,500, and its guest has promised 4,000.
+@Suite struct StatementPaymentTests {
+    private static let rows = [
+        "2031-03-08,Acme Ltd,INV-000001,1000.00,,1000.00", "2031-03-08,Acme Ltd,INV-000001,1500.00,,2500.00",
+        "2031-03-08,Zoë Nair,Paddle 113,4000.00,,6500.00",
+    ]
+
+    private static func afterDinner(
+        _ script: @Sendable (TreasurerScene, _ order: String) async throws -> Void
+    ) async throws {
+        try await TreasurerScene.run { scene in
+            let event = "/v1/events/\(scene.event)"
+            let type = try await scene.create(event + "/ticket-types", #"{"name": "Sponsor", "price": 250000}"#)
+            let body = """
+                {"ticketTypeId": "\(type)", "name": "Zoë Nair", "email": "zoe@example.org", "payment": "invoice",
+                 "company": "Acme Ltd", "address": "1 Works Road"}
+                """
+            let order = try await scene.create(event + "/staff-orders", body)
+            try await pay(100_000, of: order, scene)
+            try await scene.json(.put, event + "/parties/\(order)/paddle", #"{"paddle": 113}"#)
+            try await scene.create(event + "/commitments", #"{"paddle": 113, "amount": 400000}"#)
+            try await script(scene, order)
+        }
+    }
+
+    private static func pay(_ amount: Int, of order: String, _ scene: TreasurerScene) async throws {
+        let body = #"{"amount": \#(amount), "method": "transfer", "date": "2031-03-07"}"#
+        try await scene.create("/v1/reservations/\(order)/offline-payment", body)
+    }
+
+    /// Returns what is due for the invoice and for the promise.
+    private static func due(_ order: String, _ scene: TreasurerScene) async throws -> [Int?] {
+        let sale = try await scene.json(.get, "/v1/reservations/\(order)/sale")
+        let promise = try await scene.json(.get, "/v1/events/\(scene.event)/commitments")["items"].array?.first
+        return [sale["due"]["amount"].int, promise?["balance"]["due"].int]
+    }
+
+    @Test func oneConfirmationSettlesTheInvoiceAndThePromise() async throws {
+        try await Self.afterDinner { scene, order in
+            let upload = try await scene.previewStatement(Self.rows)
+            expect(
+                try await scene.openQuestions(of: upload) == ["2 probablyKnown skip", "3 payment pay", "4 payment pay"]
+            )
+            let browser = try await scene.browser()
+            let page = try await browser.open(scene.importPage(upload))
+            page.text.expect(has: "It pays an invoice: Acme Ltd · INV-000001 · $1,500 due")
+            _ = try await browser.send(page.form(), ["finish": "on"])
+            try await scene.runJobs()
+            expect(try await Self.due(order, scene) == [0, 0])
+            expect(try await scene.validGifts() == ["Zoë Nair 400000"])
+            try await browser.open(scene.importPage(upload)).text.expect(has: "For invoices and promises: 2 payments")
+
+            let again = try await scene.previewStatement(Self.rows, to: scene.cause("Another"))
+            try await scene.expectNoEffect(of: again)
+            expect(try await scene.undoStatement(upload) == ["150000 import", "400000 import"])
+            expect(try await scene.undoStatement(again) == [])
+            expect(try await Self.due(order, scene) == [150_000, 400_000])
+            expect(try await scene.openQuestions(of: scene.previewStatement(Self.rows)).count == 3)
+        }
+    }
+
+    @Test func otherSpellingsOfTheFileGetTheSameDecisions() async throws {
+        try await Self.afterDinner { scene, _ in
+            try await scene.confirmStatement(scene.previewStatement(Self.rows))
+            let text = ([TreasurerScene.statementHeader] + Self.rows.reversed()).joined(separator: "\r\n")
+            let variants: [(String, String.Encoding)] = [
+                (text.replacing(",", with: ";").replacing(".00", with: ",00"), .windowsCP1252),
+                (text.replacing(",", with: "\t").replacing("2031-03-08", with: "8 Mar 2031"), .utf16),
+                ("Statement\n\n" + text.uppercased().decomposedStringWithCanonicalMapping, .utf8),
+            ]
+            for (variant, encoding) in variants {
+                let headers: HTTPFields = [.authorization: scene.tess.authorization, .contentType: "text/csv"]
+                let bytes = Array(try #require(variant.data(using: encoding)))
+                let sent = try await scene.client.send(
+                    .post,
+                    scene.uri + "/imports?eventId=\(scene.event)",
+                    headers,
+                    body: bytes
+                )
+                #expect(sent.json["plan"]["known"].int == 3)
+                try await scene.expectNoEffect(of: "/v1/imports/\(sent.json["id"].string ?? "")")
+            }
+        }
+    }
+
+    @Test func anExcessIsAGiftOnlyByAnExplicitAnswer() async throws {
+        try await Self.afterDinner { scene, order in
+            try await scene.confirmStatement(scene.previewStatement([Self.rows[0]]))
+            let upload = try await scene.previewStatement(["2031-03-09,Acme Ltd,Invoice no. 1,1600.00,,2600.00"])
+            expect(try await scene.openQuestions(of: upload) == ["2 payment -"])
+            try await scene.confirmStatement(upload, #""answers": [{"line": 2, "answer": "pay"}]"#)
+            expect(try await Self.due(order, scene) == [0, 400_000])
+            expect(try await scene.validGifts() == ["Acme Ltd 10000"])
+        }
+    }
+
+    @Test func aMatchedPaymentIsNotOfferedToTheNextInstalment() async throws {
+        try await Self.afterDinner { scene, _ in
+            try await scene.confirmStatement(scene.previewStatement([Self.rows[0]]))
+            let next = try await scene.previewStatement(["2031-03-09,Acme Ltd,inv1,1000.00,,2000.00"])
+            expect(try await scene.openQuestions(of: next) == ["2 payment pay"])
+        }
+    }
+
+    @Test func ofTwoEqualLinesOneIsRecordedAndOnePays() async throws {
+        try await Self.afterDinner { scene, order in
+            try await scene.confirmStatement(scene.previewStatement([Self.rows[0], Self.rows[0]]))
+            expect(try await Self.due(order, scene) == [50_000, 400_000])
+        }
+    }
+
+    @Test func aLineStaysOpenIfStaffRecordItsPaymentFirst() async throws {
+        try await Self.afterDinner { scene, order in
+            let upload = try await scene.previewStatement([Self.rows[1]])
+            try await scene.json(.patch, upload, #"{"acceptProposals": true}"#)
+            try await Self.pay(150_000, of: order, scene)
+            try await scene.create(upload + "/confirm")
+            expect(try await scene.json(.get, upload)["progress"]["unpaid"].int == 1)
+            expect(
+                try await scene.openQuestions(of: scene.previewStatement([Self.rows[1]])) == ["2 probablyKnown skip"]
+            )
+        }
+    }
+
+    @Test func withoutAnswersTheAPIBooksGiftsWhichCanBeDecidedAgain() async throws {
+        try await Self.afterDinner { scene, order in
+            let upload = try await scene.previewStatement(Self.rows)
+            try await scene.create(upload + "/confirm")
+            expect(try await scene.validGifts().count == 3)
+            let changes = [(2, #""recorded""#), (3, #""payment""#), (4, #""payment", "promise": true"#)]
+            for (line, decision) in changes + changes {
+                try await scene.json(
+                    .put,
+                    upload + "/decisions/\(line)",
+                    #"{"decision": \#(decision), "targetId": "\#(order)"}"#
+                )
+            }
+            expect(try await Self.due(order, scene) == [0, 0])
+            expect(try await scene.validGifts() == ["Zoë Nair 400000"])
+            for line in 3...4 { try await scene.json(.put, upload + "/decisions/\(line)", #"{"decision": "ignored"}"#) }
+            expect(try await Self.due(order, scene) == [150_000, 400_000])
+        }
+    }
+}

@@ -1,0 +1,87 @@
+import HTTPTypes
+import Testing
+
+@testable import APITestSupport
+
+/// Imports of bank statements. An import is passed around as its path in the API.
+extension TreasurerScene {
+    static let statementHeader = "Date,Name,Reference,Paid in,Paid out,Balance"
+
+    func previewStatement(
+        _ rows: [String],
+        header: String = statementHeader,
+        to cause: String? = nil
+    ) async throws -> String {
+        let file = ([header] + rows).joined(separator: "\n")
+        return try await "/v1/imports/" + create(uri + "/imports?eventId=\(cause ?? event)", file)
+    }
+
+    @discardableResult
+    func json(_ method: HTTPRequest.Method, _ path: String, _ body: String? = nil) async throws -> ReadJSON {
+        let response = try await client.send(method, path, as: tess, body: body)
+        try #require(response.status < 300, "\(path): \(response.text)")
+        return response.status == 204 ? .null : response.json
+    }
+
+    /// Returns the line, the topic and the proposal of each open question.
+    func openQuestions(of upload: String) async throws -> [String] {
+        try await (json(.get, upload + "/rows?select=open")["items"].array ?? []).map {
+            "\($0["line"].int ?? 0) \($0["question"].string ?? "") \($0["proposal"].string ?? "-")"
+        }
+    }
+
+    /// Confirms an import, which must have no open question after the answers.
+    @discardableResult
+    func confirmStatement(_ upload: String, _ answers: String = #""acceptProposals": true"#) async throws -> String {
+        let preview = try await json(.patch, upload, #"{"bank": true, \#(answers)}"#)
+        #expect(preview["plan"]["warnings"].array == [])
+        try await create(upload + "/confirm")
+        let status = try await json(.get, upload)["status"].string
+        #expect(status == "done")
+        return upload
+    }
+
+    /// Confirms an import that must ask nothing and change nothing.
+    func expectNoEffect(of upload: String, sourceLocation: SourceLocation = #_sourceLocation) async throws {
+        let (preview, before) = try await (json(.get, upload), everything(Self.march))
+        #expect(
+            preview["questions"].array == [] && preview["plan"]["warnings"].array == [],
+            sourceLocation: sourceLocation
+        )
+        #expect(preview["plan"]["bookable"].int == 0 && preview["errorCount"].int == 0, sourceLocation: sourceLocation)
+        try await create(upload + "/confirm")
+        let after = try await everything(Self.march)
+        #expect(after == before, sourceLocation: sourceLocation)
+    }
+
+    /// Returns the amount and the reason of each payment that stays.
+    @discardableResult
+    func undoStatement(_ upload: String) async throws -> [String] {
+        try await create(upload + "/undo")
+        let undone = try await json(.get, upload)
+        #expect(undone["status"].string == "undone")
+        return (undone["kept"].array ?? []).map { "\($0["amount"].int ?? 0) \($0["reason"].string ?? "")" }.sorted()
+    }
+
+    /// Returns the donor and the net amount of each gift that is not void, sorted.
+    func validGifts() async throws -> [String] {
+        try await items("/gifts").filter { $0["void"] != .bool(true) }
+            .map { "\($0["donor"]["name"].string ?? "-") \(($0["amount"].int ?? 0) - ($0["refunded"].int ?? 0))" }
+            .sorted()
+    }
+
+    @discardableResult
+    func recordTransfer(
+        _ amount: Int,
+        from name: String,
+        on date: String = "2031-03-05"
+    ) async throws -> (gift: String, donor: String) {
+        let body = """
+            {"eventId": "\(event)", "amount": \(amount), "date": "\(date)", "method": "transfer", "donor": {"name": "\(name)"}}
+            """
+        let made = try await post(uri + "/offline-gifts", body).json
+        return try (#require(made["id"].string), #require(made["contactId"].string))
+    }
+
+    func importPage(_ upload: String) -> String { "/organizations/\(organization)" + upload.dropFirst("/v1".count) }
+}
