@@ -150,7 +150,7 @@ package struct APIKeys: Sendable {
     /// Whether a key can be used, apart from its expiry.
     package enum Standing: Sendable {
         case valid, revoked
-        /// The creator of an organization's key is blocked or erased, or has left the organization since.
+        /// The creator of an organization's key is blocked or erased, or has since left it or reset their password.
         case suspended
     }
 
@@ -195,9 +195,10 @@ extension RecordView {
         try await record(APIKey.self, at: APIKey.key(id))?.record
     }
 
-    /// Returns whether an organization's key is from an earlier membership of its creator.
+    /// Returns whether an organization's key is from before its creator's password reset, or an earlier membership.
     fileprivate func hasEnded(_ key: APIKey) async throws(TransactionError) -> Bool {
         guard let organization = key.organization else { return false }
+        if let end = try await credentials(of: key.creator)?.keysEndedAt, key.createdAt <= end { return true }
         let membership = try await record(Membership.self, at: .memberships(key.creator).appending(organization))
         return membership.map { $0.record.since > key.createdAt } ?? false
     }

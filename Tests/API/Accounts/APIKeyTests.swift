@@ -209,6 +209,31 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true], ["reset", "sign-out"])
+    func recoveringAnAccountEndsItsKeysOnlyUnderStrictLogins(isStrict: Bool, step: String) async throws {
+        var policy = SecurityPolicy()
+        policy.hasStrictStaffLogins = isStrict
+        let site = try await MailedSite(policy)
+        try await site.server.test { client async throws in
+            let ada = try await client.user("ada")
+            let gifts = "/v1/organizations/\(ada.id)/gifts"
+            let old = try await client.apiKey(of: ada.id, [.readGifts], as: ada)
+            #expect(try await client.send(.get, gifts, old.headers).status == 200)
+            if step == "reset" {
+                _ = try await client.post("/v1/password-resets", strings: ["username": "ada"])
+                let token = try await site.token("password-reset", to: "ada@example.org")
+                let reset = ["token": token, "password": ada.password]
+                #expect(try await client.post("/v1/password-resets/complete", strings: reset).status == 204)
+            } else {
+                #expect(try await client.send(.delete, "/v1/users/\(ada.id)/sessions").status == 204)
+            }
+            site.server.advance(seconds: 1)
+            let new = try await client.apiKey(of: ada.id, [.readGifts], as: client.again("ada", id: ada.id))
+            #expect(try await client.send(.get, gifts, old.headers).status == (isStrict ? 403 : 200))
+            #expect(try await client.send(.get, gifts, new.headers).status == 200)
+        }
+    }
+
     @Test func anAdminsKeyHasOnlyTheirRoleInTheOrganization() async throws {
         try await CharityWorld.run { world in
             let carl = try await world.add("carl", as: "manager")

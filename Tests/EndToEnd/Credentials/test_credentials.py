@@ -30,7 +30,7 @@ class Site:
         # Caddy runs beside node 1, and finds node 2 on the same port of another address.
         port = cluster[1].address.partition(":")[2]
         cluster[2].address = f"{PEER}:{port}"
-        cluster.configure(settings | {"security": {"operatorLogin": "direct"}})
+        cluster.configure(settings | {"security": {"operatorLogin": "direct", "staffLogins": "strict"}})
         self.authority = cluster.directory / "cluster"
         self.issue("create-ca", "--directory", self.authority)
         for node in cluster:

@@ -119,7 +119,7 @@ struct APIKeyPages: OrganizerPageGroup {
     private func status(of key: APIKey, _ clock: EventTimeFormatter) async throws -> String {
         if let expiry = key.expiresAt, expiry <= platform.services.now { return "Expired on \(clock.text(expiry))." }
         guard try await platform.apiKeys.standing(of: key.id) == .valid else {
-            return "It does not work, because its creator was removed, blocked or signed out everywhere."
+            return "It does not work, because its creator was removed, blocked or signed out, or reset their password."
         }
         return key.expiresAt.map { "Valid until \(clock.text($0))." } ?? "It does not expire."
     }

@@ -134,7 +134,7 @@ extension Accounts {
             try await saveProfile(of: &user, replacing: old, txn)
             AddressIndex.update(from: (old, before), to: (user, former), txn)
             try await Self.endResets(of: id, txn)
-            return try await Self.endSessions(of: id, Self.credentials(id, txn), txn)
+            return try await endSessionsAndKeys(of: id, Self.credentials(id, txn), txn)
         }.value
     }
 

@@ -38,7 +38,7 @@ extension Accounts {
             let now = try await txn.now()
             txn.delete(PasswordReset.key(name))
             try txn.schedule(PasswordWasChanged(reset.user, at: now), at: Home(of: reset.user), due: services.now)
-            return try await Self.endSessions(of: reset.user, changed, txn)
+            return try await endSessionsAndKeys(of: reset.user, changed, txn)
         }.value
     }
 

@@ -150,8 +150,17 @@ extension Accounts {
     public func endSessions(of user: UserID, _ actor: Actor) async throws -> Revocation {
         try actor.require(.admin)
         return try await services.database.transact { transaction in
-            try await Self.endSessions(of: user, try await Self.credentials(user, transaction), transaction)
+            try await endSessionsAndKeys(of: user, try await Self.credentials(user, transaction), transaction)
         }.value
+    }
+
+    /// For an account that may have been taken over. Under strict staff logins, it also ends the organizations' API keys
+    /// that the intruder may have created.
+    func endSessionsAndKeys(of user: UserID, _ credentials: Credentials, _ txn: Transaction) async throws -> Revocation
+    {
+        var credentials = credentials
+        if policy.hasStrictStaffLogins, txn.level >= .staffLogins { credentials.keysEndedAt = try await txn.now() }
+        return try await Self.endSessions(of: user, credentials, txn)
     }
 
     /// Ends all sessions of a user within a transaction, and writes `credentials` with a new epoch.

@@ -21,6 +21,8 @@ package struct Credentials: Record {
     /// When the user last became an admin, and through whom. Both belong to ``FeatureLevel/staffLogins``.
     var promotedAt: Instant?
     var promotedBy: UserID?
+    /// The organizations' API keys that the user has created until then are invalid.
+    package internal(set) var keysEndedAt: Instant?
     package var unknownFields = UnknownFields()
 
     init(passwordHash: String) {
@@ -36,6 +38,7 @@ package struct Credentials: Record {
         keptSession = try reader.id(ifPresent: 4)
         promotedAt = try reader.instant(ifPresent: 5)
         promotedBy = try reader.id(ifPresent: 6)
+        keysEndedAt = try reader.instant(ifPresent: 7)
         guard floor <= epoch else { throw RecordError("credentials have a floor above their epoch") }
     }
 
@@ -46,6 +49,7 @@ package struct Credentials: Record {
         writer.id(4, keptSession)
         writer.instant(5, promotedAt)
         writer.id(6, promotedBy)
+        writer.instant(7, keysEndedAt)
     }
 
     /// Returns whether a session's token from the given epoch is valid.
