@@ -245,4 +245,13 @@ import Testing
         let payout = try await new.requestPayout(50_000, of: event, key: "again")
         expect(try await new.payouts.review(new.payout(payout)).warnings.map(\.reason) == ["data-gap"])
     }
+
+    @Test(arguments: [false, true])
+    func aLostPaymentIsAnIncidentOnlyIfTheLossWasNotKnown(isImage: Bool) async throws {
+        let backup = try await old.backUp()
+        try await old.give(old.gift(5_000, to: event))
+        let new = isImage ? old.boot(backup) : try await old.restore(backup)
+        expect(try await new.reconcile() == [])
+        expect(await Incidents(new.services).open().map(\.name) == (isImage ? ["lost-data"] : []))
+    }
 }
