@@ -11,7 +11,7 @@ final class Credentials {
     private var contexts: Contexts?
     /// The current reload error, remembered so that it is reported once.
     private var problem: String?
-    /// Whether the files were reloaded since the last ``poll()``.
+    /// Whether the files were reloaded since ``poll()`` last reported a change.
     private var hasChanged = false
     /// Called after changed files were read, with the error if they were unusable.
     var onReload: (String?) -> Void = { _ in }
@@ -43,10 +43,12 @@ final class Credentials {
         }
     }
 
-    /// Reads the files. Returns the trust roots if any file has changed since the last call.
+    /// Reads the files. Returns the trust roots if any file has changed since they were last returned.
+    ///
+    /// A change is held back while the node's own certificate is expired or foreign: it could not connect again.
     func poll() -> TrustRoots? {
         _ = try? current()
-        guard hasChanged, let contents else { return nil }
+        guard hasChanged, let contents, (try? files.verify()) != nil else { return nil }
         hasChanged = false
         return TrustRoots(pem: contents.authority)
     }
