@@ -70,7 +70,7 @@ package enum CheckCatalog {
     package static let advice = [
         "client-addresses", "common-passwords", "feature-level", "incidents", "listing", "metrics", "namespace-waiting",
         "pooling", "ready-membership", "ready-restore", "second-factor", "site-owner", "test-money", "time-zones",
-        "keys-after-reset", "operator-login", "staff-logins",
+        "operator-login", "staff-logins",
     ]
 
     /// Returns nil unless the result is an incident if it lasts.
