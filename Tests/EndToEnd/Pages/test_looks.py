@@ -51,6 +51,7 @@ def pages(sample):
         ("sale", s.fay, f"{desk}/sales/{sale}"), ("money", s.fay, f"/organize/{s.well}/money"),
         ("door", s.gil, f"/events/{s.table}/door"), ("door-flagged", s.gil, f"/events/{s.table}/door/flagged"),
         ("console", s.hana, "/console"), ("drain", s.hana, "/console/nodes/2/drain"), ("jobs", s.hana, "/console/jobs"),
+        ("security-log", s.hana, "/console/security-log"), ("confirm-login", s.hana, "/sign-in/confirm"),
         ("cluster", s.hana, "/console/cluster"), ("checks", s.hana, "/console/checks"),
         ("deliveries", s.hana, "/console/deliveries"), ("mail-test", s.hana, "/console/mail-test"),
         ("ledger", s.hana, "/console/ledger"), ("ledger-account", s.hana, "/console/ledger/gateway-clearing"),
