@@ -13,7 +13,6 @@ extension ActivityAction {
     static let eventCreated = ActivityAction("event-created", "created an event")
     static let eventChanged = ActivityAction("event-changed", "changed an event")
     static let eventMovedIn = ActivityAction("event-moved-in", "moved an event to this organization")
-    static let eventMovedOut = ActivityAction("event-moved-out", "moved an event to another organization")
     static let eventClosed = ActivityAction("event-closed", "closed an event")
     static let eventCancelled = ActivityAction("event-cancelled", "cancelled an event")
 }

@@ -32,7 +32,13 @@ extension Events {
             event.organization = organization
             event.isHiddenWithOrganization = false
             try await saveVisibility(of: &event, replacing: stored, in: txn)
-            try await log(.eventMovedOut, of: stored.record, by: user, in: txn)
+            try await services.recordSensitive(
+                .eventMoved,
+                by: user,
+                for: stored.record.organizationID,
+                event: id,
+                in: txn
+            )
             try await log(.eventMovedIn, of: event, by: user, in: txn)
             try await notifyWebhooks(.eventUpdated, event, in: txn)
             return (event, nil)

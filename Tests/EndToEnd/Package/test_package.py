@@ -177,6 +177,20 @@ def test_one_node(own_host, options, cache, package, suite):
         machine.end()
 
 
+def check_renewal(machine, site):
+    """The timer's service, inside its sandbox, replaces the certificate with one that the node can read."""
+    do(machine, "systemctl is-active gala-certificates.timer && cp cluster/ca.key /etc/gala")
+    folder = "/run/systemd/system/gala-certificates.service.d"
+    due_now = "[Service]\nExecStart=/usr/bin/galactl cert renew --directory /etc/gala --days 3650\n"
+    do(machine, f"mkdir -p {folder} && cat > {folder}/due.conf && systemctl daemon-reload", due_now)
+    before = do(machine, "cat /etc/gala/node.pem")
+    do(machine, "systemctl start gala-certificates")
+    assert do(machine, "cat /etc/gala/node.pem") != before, "the certificate is not renewed"
+    assert do(machine, "stat -c %U /etc/gala/node.pem").strip() == "gala"
+    do(machine, "systemctl restart gala")
+    wait_for(site.is_ready, "the renewed certificate has the node's name", 60)
+
+
 def test_three_machines(own_host, cache, package):
     """As docs/operating/install.md says, with the package's own tool."""
     network = Network("gala-trial", 3)
@@ -205,6 +219,7 @@ def test_three_machines(own_host, cache, package):
         assert sites[1].raised(second) == 1250, "a node that was off does not see a donation"
         do(machines[0], "systemctl start gala-verify")
         say("they go on without one of them, which catches up afterwards")
+        check_renewal(machines[0], sites[0])
         for machine in machines:
             machine.stop()
     finally:

@@ -59,6 +59,10 @@ def expect_bank_account_refused(site, owner, reason):
     owner.sees("except for the bank account", reason)
     owner.go(site.home + "/profile")
     check(owner.page.input_value("#bankAccount") == "", f"the bank account is unchanged: {reason}")
+    owner.go(site.home + "/receipt-settings")
+    owner.fill("Bank details", IBAN)
+    owner.press("Save")
+    owner.sees("except for the bank details", reason)
 
 
 def recover_with_a_code(site, code):

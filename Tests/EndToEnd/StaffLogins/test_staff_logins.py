@@ -15,7 +15,16 @@ def cluster(host):
 
 def test_staff_logins(host, cluster, client, browser):
     cluster.run(f"galactl user create-admin amelie --name Amelie --email {EMAIL}", input=PASSWORD)
-    charity = client.sign_in("amelie").must("POST", "/v1/organizations", {"name": "Helping Hands"})["id"]
+    with browser.visitor() as founder:
+        founder.sign_in("amelie")
+        founder.go(cluster.operator.must("POST", "/v1/site/setup-link")["path"])
+        founder.fill("Charity name", "Helping Hands")
+        founder.page.select_option("#country", "GB")
+        founder.fill("Time zone", "Europe/London")
+        founder.fill("Email address for donors", "hello@example.test")
+        founder.fill("Cause name", "A well for the village")
+        founder.press("Open the site")
+    charity = client.must("GET", "/v1/site")["organizationId"]
     site = StrictSite(
         visitor=browser.visitor,
         galactl=lambda arguments: cluster.run("galactl " + arguments).stdout,

@@ -177,7 +177,7 @@ package struct ReceiptRoutes: RouteGroup {
                 for: .users(foreign: 403),
                 body: ReceiptSchemas.newSettings,
                 reply: .value(ReceiptSchemas.settings),
-                problems: [.upgradeNotFinished]
+                problems: [.waitingPeriod, .upgradeNotFinished]
             ) { call in
                 try await receipts.save(call.body, of: call.id("id"), by: call.user())
             },

@@ -92,8 +92,30 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
             return settings
         }
         let signature = try await call.convertedLogo("signature", "Signature")
+        // Guarded bank details come last, because the form may be sent again after a new login, without its file.
+        var unguarded = settings
+        if platform.policy.hasStrictStaffLogins {
+            let old = try await platform.receipts.settings(of: visit.id, for: call.user())
+            unguarded.values[.bankDetails] = old.values[.bankDetails]
+        }
+        try await store(unguarded, of: visit.id, call)
+        if signature != nil || call.form.isTicked("removeSignature") {
+            try await call.repeating {
+                try await platform.receipts.setSignature(signature, of: visit.id, by: call.user())
+            }
+        }
         do {
-            try await call.repeating { _ = try await platform.receipts.save(settings, of: visit.id, by: call.user()) }
+            if unguarded.values != settings.values { try await store(settings, of: visit.id, call) }
+        } catch let error as DomainError where error.matches(.secondFactorNeeded) || error.matches(.waitingPeriod) {
+            let detail = "The settings are saved, except for the bank details. " + error.detail
+            throw DomainError(error.kind, error.code, detail)
+        }
+        return .redirect(visit.home + "/receipt-settings?saved=1")
+    }
+
+    private func store(_ settings: ReceiptSettings, of id: OrganizationID, _ call: PageCall) async throws {
+        do {
+            try await call.repeating { _ = try await platform.receipts.save(settings, of: id, by: call.user()) }
         } catch let error as DomainError where error.kind == .invalid {
             var form = call.form
             for fault in error.faults {
@@ -102,11 +124,5 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
             }
             throw FormRejection(form: form)
         }
-        if signature != nil || call.form.isTicked("removeSignature") {
-            try await call.repeating {
-                try await platform.receipts.setSignature(signature, of: visit.id, by: call.user())
-            }
-        }
-        return .redirect(visit.home + "/receipt-settings?saved=1")
     }
 }

@@ -18,10 +18,14 @@ package struct SensitiveAction: Sendable {
     package enum Announcement: String, Sendable, CaseIterable {
         case adminAppointed = "admin-appointed"
         case adminRemoved = "admin-removed"
+        case adminBlocked = "admin-blocked"
+        case adminUnblocked = "admin-unblocked"
         case agentAppointed = "agent-appointed"
         case secondFactorReset = "second-factor-reset"
         case secondFactorWaived = "second-factor-waived"
         case bankAccountRemoved = "bank-account-removed"
+        case bankDetailsChanged = "bank-details-changed"
+        case eventMoved = "event-moved"
         case apiKeyCreated = "api-key-created"
     }
 
@@ -46,7 +50,9 @@ package struct SensitiveAction: Sendable {
     /// One action for each name. `SensitiveActionTests` performs each on its page and through its route.
     package static let all: [Self] = [
         rolesChanged(from: [], to: []), roleSet(.owner), memberRemoved, invited(.owner), joined(.owner),
-        bankAccountChanged, payoutRequested, payoutApproved, payoutRejected, payoutPaid, payoutFailed,
+        adminBlocked, adminUnblocked,
+        bankAccountChanged, bankDetailsChanged, eventMoved,
+        payoutRequested, payoutApproved, payoutRejected, payoutPaid, payoutFailed,
         apiKeyCreated, apiKeyRevoked,
         secondFactorAdded, secondFactorRemoved, recoveryCodesReplaced, secondFactorReset, secondFactorRequired,
         secondFactorWaived,
@@ -66,6 +72,10 @@ package struct SensitiveAction: Sendable {
             }
         return Self("user-roles-set", "set a user's roles to \(new.names.joined(separator: ", "))", mails: announcement)
     }
+
+    /// A blocked admin gets no announcements, so a block could hide another action from them.
+    static let adminBlocked = Self("user-blocked", "blocked an admin", mails: .adminBlocked)
+    static let adminUnblocked = Self("user-unblocked", "unblocked an admin", mails: .adminUnblocked)
 
     static func roleSet(_ role: OrganizationRole) -> Self {
         Self("member-role-set", "gave the role \(role.title) to a member")
@@ -87,6 +97,15 @@ package struct SensitiveAction: Sendable {
         Self("bank-account-changed", "changed the bank account", needs: .establishedFactor)
     package static let bankAccountRemoved =
         Self("bank-account-changed", "removed the bank account", needs: .establishedFactor, mails: .bankAccountRemoved)
+    package static let bankDetailsChanged = Self(
+        "bank-details-changed",
+        "changed the bank details on invoices",
+        needs: .establishedFactor,
+        mails: .bankDetailsChanged
+    ).securityLogOnly
+    /// The event's links stay, and then raise money for the other organization.
+    package static let eventMoved =
+        Self("event-moved-out", "moved an event to another organization", mails: .eventMoved)
     package static let payoutRequested = Self("payout-requested", "asked for a payout")
     package static let payoutApproved = Self("payout-approved", "approved a payout")
     package static let payoutRejected = Self("payout-rejected", "rejected a payout")

@@ -180,7 +180,8 @@ extension Receipts {
             if new.values[.invoiceNote] != nil, txn.level < .invoiceDetails { throw DomainError.upgradeNotFinished }
             if new.exemptionDate != nil, txn.level < .signatures { throw DomainError.upgradeNotFinished }
             var (settings, errors) = (new, ValidationErrorCollector())
-            if let old = try await txn.receiptSettings(of: id) {
+            let old = try await txn.receiptSettings(of: id)
+            if let old {
                 let signatories = [old, new].map { $0.values[.signatory]?.searchWords }
                 if signatories[0] ?? signatories[1] == signatories[1] { settings.signature = old.signature }
             }
@@ -192,6 +193,11 @@ extension Receipts {
                 errors.add("/" + name, "required", name == "country" ? ofProfile : "is required in this country")
             }
             try errors.finish()
+            // A form may send the same details back with other line breaks.
+            let details = [old, new].map { $0?.values[.bankDetails]?.filter { !$0.isWhitespace } ?? "" }
+            if details[0] != details[1] {
+                try await services.recordSensitive(.bankDetailsChanged, by: user, for: id, in: txn)
+            }
             txn.put(settings, at: ReceiptKeys.settings(of: id))
             try await services.recordActivity(.receiptSettingsChanged, by: user, for: id, in: txn)
             return settings

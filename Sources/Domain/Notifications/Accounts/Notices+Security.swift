@@ -56,6 +56,16 @@ extension Notices {
                 "An admin was removed", "Ein Administrator wurde entfernt",
                 "Se ha retirado a un administrador", "Un administrateur a été retiré"
             )
+        case .adminBlocked:
+            (
+                "An admin was blocked", "Ein Administrator wurde gesperrt",
+                "Se ha bloqueado a un administrador", "Un administrateur a été bloqué"
+            )
+        case .adminUnblocked:
+            (
+                "An admin was unblocked", "Ein Administrator wurde entsperrt",
+                "Se ha desbloqueado a un administrador", "Un administrateur a été débloqué"
+            )
         case .agentAppointed:
             (
                 "The support team has a new agent", "Das Support-Team hat ein neues Mitglied",
@@ -75,6 +85,19 @@ extension Notices {
             (
                 "The saved bank account was removed", "Das gespeicherte Bankkonto wurde entfernt",
                 "Se ha eliminado la cuenta bancaria guardada", "Le compte bancaire enregistré a été supprimé"
+            )
+        case .bankDetailsChanged:
+            (
+                "The bank details on invoices were changed", "Die Bankverbindung auf Rechnungen wurde geändert",
+                "Se han cambiado los datos bancarios de las facturas",
+                "Les coordonnées bancaires des factures ont été modifiées"
+            )
+        case .eventMoved:
+            (
+                "An event was moved to another organization",
+                "Eine Veranstaltung wurde an eine andere Organisation übertragen",
+                "Se ha trasladado un evento a otra organización",
+                "Un événement a été transféré à une autre organisation"
             )
         case .apiKeyCreated:
             (

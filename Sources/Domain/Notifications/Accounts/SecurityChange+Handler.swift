@@ -34,8 +34,9 @@ extension SecurityChange {
 
     private func notifyAdmins(_ run: JobRun) async throws -> JobChanges {
         var admins = try await IncidentRaised.admins(in: run.snapshot).filter { $0 != entry.affectedUser }
-        // Otherwise an admin could remove the only other one without a witness.
-        if announcement == SensitiveAction.Announcement.adminRemoved.rawValue, let user = entry.affectedUser {
+        // Otherwise an admin could remove the only other one, or block them for a while, without a witness.
+        let kind = SensitiveAction.Announcement(rawValue: announcement)
+        if kind == .adminRemoved || kind == .adminUnblocked, let user = entry.affectedUser {
             admins.append(user)
         }
         let id = try await run.mint(1)[0]

@@ -38,7 +38,12 @@ import Testing
         payout-failed admin | POST /payouts/{third}/fail {"reason": "No"} | /console/payouts/{third} step=fail&reason=No
         bank-account-changed owner | PUT {org}/bank-account {"bankAccount": "Ours"} \
         | {org}/profile name=Water&taxYearMonth=1&taxYearDay=1&bankAccount=Ours
+        bank-details-changed owner | PUT {org}/receipt-settings {"bankDetails": "Ours"} | {org}/receipt-settings bankDetails=Ours
+        event-moved-out owner | PUT /events/{personal}/organization {"organizationId": "{organizations}"} \
+        | /organize/{personal}/move organization={organizations}
         user-roles-set admin | PUT /users/{tom}/roles {"roles": ["admin"]} | /console/moderation/users/{tom} step=make-admin&sure=on
+        user-blocked admin | POST /users/{tom}/block | /console/moderation/users/{tom} step=block
+        user-unblocked admin | POST /users/{tom}/unblock | /console/moderation/users/{tom} step=unblock
         user-second-factor-reset admin | DELETE /users/{tom}/second-factor \
         | /console/moderation/users/{tom} step=remove-second-factor&sure=on
         user-exported admin | GET /users/{tom}/export | /console/personal-data/{tom}/export.json
@@ -95,9 +100,9 @@ import Testing
                 #expect(status < 300 && log.count == before + 1, "\(action)")
                 #expect(log.first?["action"].string == action && log.first?["userId"].string == fresh.user.id)
             }
-            // Two API keys, and the end of the requirement.
+            // Two API keys, the end of the requirement, the bank details and the event.
             let mails = try await scene.site.mails(to: "olga@example.org", "organization-security-change")
-            #expect(mails.count == 3)
+            #expect(mails.count == 5)
         }
     }
 
@@ -113,6 +118,7 @@ import Testing
         (ids["org"], ids["tom"]) = (organization, tom.id)
         try await scene.must(#"PUT \#(organization)/members/\#(tom.id) {"role": "member"}"#, as: owner)
         try await scene.fund(event, as: owner)
+        ids["personal"] = try await scene.client.event(as: owner)
         for name in ["first", "second", "third"] { ids[name] = try await scene.payout(from: event, as: owner) }
         try await scene.must("POST /payouts/\(ids["third"] ?? "")/approve")
         for user in [owner, admin, tom] { try await scene.enroll(user) }

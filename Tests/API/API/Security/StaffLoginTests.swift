@@ -45,6 +45,42 @@ import Testing
         }
     }
 
+    @Test func aPasswordAloneChangesNoBankDetailsOnInvoices() async throws {
+        try await StaffScene.run { scene in
+            let (olga, home) = try await Self.charity(scene)
+            let path = home + "/receipt-settings"
+            let browser = try await scene.signIn(olga).browser
+            let page = try await browser.send(browser.open(path).form(), ["signatory": "Bea", "bankDetails": "Theirs"])
+            #expect(page.status == 403 && page.text.contains("saved, except for the bank details"))
+            let saved = try await scene.send("GET \(path)", as: olga).json
+            #expect(saved["signatory"].string == "Bea" && saved["bankDetails"].string == nil)
+
+            let change = #"PUT \#(path) {"bankDetails": "Ours 1"}"#
+            try await scene.enroll(olga)
+            expect(try await scene.send(change, as: olga).code == "waiting-period")
+            scene.wait(minutes: Self.day)
+            let established = try await scene.signIn(olga).user
+            try await scene.must(change, as: established)
+            scene.wait(minutes: 15)
+            try await scene.must(#"PUT \#(path) {"bankDetails": "Ours\n1", "signatory": "Cem"}"#, as: established)
+            let mails = try await scene.site.mails(to: "olga@example.org", "organization-security-change")
+            #expect(mails.count == 1 && mails[0].text.contains("The bank details on invoices were changed"))
+        }
+    }
+
+    @Test func anAdminLearnsOfABlockThatHidAPromotion() async throws {
+        try await StaffScene.run { scene in
+            let (berta, second) = (try await scene.client.user("berta"), try await scene.client.user("second"))
+            try await scene.promote(berta)
+            try await scene.must("POST /users/\(berta.id)/block")
+            try await scene.promote(second)
+            expect(try await scene.site.mails(to: "berta@example.org", "site-security-change").isEmpty)
+            try await scene.must("POST /users/\(berta.id)/unblock")
+            let mails = try await scene.site.mails(to: "berta@example.org", "site-security-change")
+            #expect(mails.count == 1 && mails[0].text.contains("An admin was unblocked"))
+        }
+    }
+
     @Test func aPromotionIsMailedAndApprovesNoPayoutForADay() async throws {
         try await StaffScene.run { scene in
             var (ada, second) = (try await scene.client.user("ada"), try await scene.client.user("second"))
