@@ -106,6 +106,9 @@ import Testing
 
                 """
         )
+        var warned = sound
+        (warned.warningCount, warned.warnings) = (2, [.init(rule: "order-balance", detail: "order 7")])
+        #expect(Verify.text(warned).hasSuffix("order-balance  order 7\n… and 1 more\n\nAll checks passed.\n"))
         let broken = Verify.Report(
             holds: false,
             at: "7",

@@ -45,6 +45,10 @@ struct OfflineGiftRule: GlobalVerificationRule {
             if gift.refunded > gift.money.amount {
                 report.breach(Self.rule, "the refunds of gift \(gift.id) exceed it")
             }
+            if gift.hasUnbookedRefunds {
+                let page = "/organizations/\(gift.organization)/offline-payments/\(gift.id)"
+                report.warn("unbooked-refund", "the refunds of a void gift are not in the books: correct \(page)")
+            }
             add(gift)
         case .offlineGiftIndexes: break
         case .contacts:
@@ -100,5 +104,12 @@ struct OfflineGiftRule: GlobalVerificationRule {
     private static func hash(_ bytes: [UInt8]) -> UInt64 {
         let hash = bytes.reduce(0xCBF2_9CE4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
         return (hash ^ hash >> 30) &* 0xBF58_476D_1CE4_E5B9
+    }
+}
+
+extension OfflineGift {
+    /// Below feature level 6, a void also took the refunds out of the books. An import passes them to the replacement.
+    fileprivate var hasUnbookedRefunds: Bool {
+        refunds.contains(where: \.isByHand) && payment.status == .removed && (importID == nil || row != nil)
     }
 }

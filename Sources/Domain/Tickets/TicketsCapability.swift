@@ -49,7 +49,7 @@ package enum TicketsCapability: NotificationProvider, PaymentPurposeProvider {
     package static func verificationRules() -> [any VerificationRule] {
         [
             TicketSums(), TicketCountRule(), TicketListingRule(), UnconfirmedPlaceSums(), TwoPartRule(),
-            OfflineSaleSumRule(), DinnerRule(),
+            OfflineSaleSumRule(), DinnerRule(), OrderBalanceRule(),
         ]
     }
 

@@ -137,6 +137,7 @@ struct ConsolePages: PageGroup {
         let sums: [Sum]
         let counts: [Count]
         let breaches: [VerificationReport.Breach]
+        let warnings: [VerificationReport.Breach]
     }
 
     /// Verifies the whole ledger. The duration grows with its size.
@@ -159,7 +160,8 @@ struct ConsolePages: PageGroup {
                 return Sum(currency: sum.currency.code, debits: text(sum.debits), credits: text(sum.credits))
             },
             counts: lines.map { Count(name: $0, count: MoneyText.grouped(UInt64($1))) },
-            breaches: report.breaches
+            breaches: report.breaches,
+            warnings: report.warnings
         )
         return .page("console-verification", view, title: view.headline)
     }

@@ -295,6 +295,8 @@ package struct OperatorOperations: CoreRouteGroup {
             .init(name: "currencies", schema: .list(of: .object([])), isRequired: true),
             .init(name: "breachCount", schema: .integer(), isRequired: true),
             .init(name: "breaches", schema: .list(of: .object([])), isRequired: true),
+            .init(name: "warningCount", schema: .integer(), isRequired: true),
+            .init(name: "warnings", schema: .list(of: .object([])), isRequired: true),
         ])
         let lines = ResponseDescription(
             status: 200,

@@ -67,8 +67,8 @@ package struct VerificationRoutes: Sendable {
                 ("pendingCredits", .string(String(sum.pendingCredits))),
             ])
         }
-        let breaches = report.breaches.map { breach in
-            JSON.object([("rule", .string(breach.rule)), ("detail", .string(breach.detail))])
+        func list(_ findings: [VerificationReport.Breach]) -> JSON {
+            .array(findings.map { JSON.object([("rule", .string($0.rule)), ("detail", .string($0.detail))]) })
         }
         return .object([
             ("holds", .bool(report.holds)), ("at", .string(String(report.at.rawValue))),
@@ -86,7 +86,9 @@ package struct VerificationRoutes: Sendable {
                     ] + additional
                 )
             ),
-            ("currencies", .array(sums)), ("breachCount", .int(report.breachCount)), ("breaches", .array(breaches)),
+            ("currencies", .array(sums)), ("breachCount", .int(report.breachCount)),
+            ("breaches", list(report.breaches)), ("warningCount", .int(report.warningCount)),
+            ("warnings", list(report.warnings)),
         ])
     }
 }

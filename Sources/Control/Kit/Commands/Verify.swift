@@ -7,7 +7,8 @@ struct Verify: AsyncParsableCommand {
         abstract: "Check that all accounts, transfers and histories are consistent.",
         discussion: """
             Reads a consistent snapshot while the cluster keeps running. Lists any violations and exits with 1. Exits \
-            with 3 if there is no verdict because no node was reachable or finished in time.
+            with 3 if there is no verdict because no node was reachable or finished in time. Warnings name \
+            records that an earlier release has left for staff to correct, and do not change the exit code.
 
             Progress goes to the standard error every five seconds. There is no time limit while the node reports \
             progress, unless --timeout sets one.
@@ -40,6 +41,9 @@ struct Verify: AsyncParsableCommand {
         let currencies: [CurrencySums]
         let breachCount: Int
         let breaches: [Breach]
+        /// Earlier releases send none.
+        var warningCount: Int?
+        var warnings: [Breach]?
     }
 
     struct Progress: Decodable {
@@ -128,10 +132,16 @@ struct Verify: AsyncParsableCommand {
             }
             text += "\n" + Table(["CURRENCY", "DEBITS", "CREDITS", "PENDING DEBITS", "PENDING CREDITS"], rows).text
         }
+        if let warnings = report.warnings, !warnings.isEmpty {
+            text += list(warnings, of: report.warningCount ?? 0, under: "WARNING")
+        }
         guard !report.holds else { return text + "\nAll checks passed.\n" }
-        let breaches = report.breaches.map { [$0.rule, $0.detail] }
-        text += "\n" + Table(["BROKEN RULE", "WHERE"], breaches).text
-        let omitted = report.breachCount - report.breaches.count
+        return text + list(report.breaches, of: report.breachCount, under: "BROKEN RULE")
+    }
+
+    private static func list(_ findings: [Report.Breach], of count: Int, under heading: String) -> String {
+        let text = "\n" + Table([heading, "WHERE"], findings.map { [$0.rule, $0.detail] }).text
+        let omitted = count - findings.count
         return omitted > 0 ? text + "… and \(omitted) more\n" : text
     }
 }

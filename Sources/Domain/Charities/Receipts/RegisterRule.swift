@@ -16,6 +16,12 @@ struct RegisterRule: VerificationRule {
             let isUnused = NumberSeries.isFirst(last &+ 1)
             return [Expectation(Self.name, nothingAt: ReceiptKeys.receipt(next, of: id), "receipt \(next) of \(id)")]
                 + (isUnused ? [] : [expect(.serial(last), of: id)])
+        case PendingCorrection.table.table:
+            let pending: PendingCorrection = try item.record()
+            guard pending.status == .outdated else { return [] }
+            let page = "/organizations/\(try item.number(at: 0))/receipts"
+            report.warn("outdated-document", "the holder of \(pending.number) needs a correction: see \(page)")
+            return []
         default: return []
         }
     }

@@ -6,6 +6,14 @@ package struct Expectation {
     package let key: DomainKey
     /// Describes how the entry violates the condition, or returns nil if it does not.
     let violation: (StoredEntry?) -> String?
+    private(set) var isWarning = false
+
+    /// The same condition, whose violation is only one of the ``VerificationReport/warnings``.
+    package var asWarning: Expectation {
+        var copy = self
+        copy.isWarning = true
+        return copy
+    }
 
     package init(_ rule: String, _ key: DomainKey, _ violation: @escaping (StoredEntry?) -> String?) {
         self.rule = rule

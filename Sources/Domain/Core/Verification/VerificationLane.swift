@@ -77,7 +77,12 @@ final class VerificationLane: @unchecked Sendable {
             let wanted = part.map(\.key.bytes)
             let found = try await Self.retrying { () throws(TransactionError) in try await snapshot.get(wanted) }
             for (expectation, entry) in zip(part, found) {
-                if let violation = expectation.violation(entry) { report.breach(expectation.rule, violation) }
+                guard let violation = expectation.violation(entry) else { continue }
+                if expectation.isWarning {
+                    report.warn(expectation.rule, violation)
+                } else {
+                    report.breach(expectation.rule, violation)
+                }
             }
         }
     }

@@ -12,6 +12,9 @@ public struct VerificationReport: Hashable, Sendable {
     public package(set) var breaches: [Breach] = []
     /// The total number of violations.
     public package(set) var breachCount = 0
+    /// Records that an earlier release has left for staff to correct, up to ``breachesLimit``. They are no violations.
+    package private(set) var warnings: [Breach] = []
+    package private(set) var warningCount = 0
 
     /// The maximum number of violations listed in ``breaches``.
     public static let breachesLimit = 100
@@ -85,11 +88,18 @@ public struct VerificationReport: Hashable, Sendable {
 
     init(at: Timestamp) { self.at = at }
 
-    /// Adds the counts and the breaches of a lane.
+    /// Adds the counts, breaches and warnings of a lane.
     mutating func add(_ part: VerificationReport) {
         counts.add(part.counts)
         breaches += part.breaches.prefix(Self.breachesLimit - breaches.count)
         breachCount += part.breachCount
+        warnings += part.warnings.prefix(Self.breachesLimit - warnings.count)
+        warningCount += part.warningCount
+    }
+
+    package mutating func warn(_ rule: String, _ detail: String) {
+        warningCount += 1
+        if warnings.count < Self.breachesLimit { warnings.append(Breach(rule: rule, detail: detail)) }
     }
 
     package mutating func breach(_ rule: String, _ detail: String) {

@@ -1,0 +1,51 @@
+internal import DomainCore
+internal import KVStore
+
+/// Checks that the sums from which an order's balance derives are those of its offline payments.
+///
+/// An order's payments are all in their organization's bucket, so its memory is that of one bucket's payments.
+struct OrderBalanceRule: VerificationRule {
+    private static let name = "order-balance"
+
+    private var bucket: Bucket?
+    private var payments: [ReservationID: [OfflineSale]] = [:]
+
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+        guard item.table == .offlineSales else { return [] }
+        if item.bucket != bucket { (bucket, payments) = (item.bucket, [:]) }
+        let sale: OfflineSale = try item.record()
+        payments[sale.order, default: []].append(sale)
+        let seen = payments[sale.order, default: []].map(\.payment)
+        let key = TicketKeys.reservation(sale.order, of: sale.holder)
+        let sums = Expectation(Self.name, key, "the balance of order \(sale.order)") { (order: Reservation) in
+            // The order's last payment in the scan has seen all of them.
+            seen.count < order.offlinePaymentIDs.count || order.staffOrder?.agrees(with: seen) == true
+        }
+        guard sale.isVoid || !sale.payment.refunds.isEmpty else { return [sums] }
+        let leftover = Expectation(Self.name, key) { entry in
+            let order = entry.flatMap { try? Stored<Reservation>($0, at: key.bytes).record }
+            guard order?.stillCounts(sale.payment) == true else { return nil }
+            return "order \(sale.order) counts a void or returned payment as paid: correct "
+                + "/organizations/\(sale.organization)/offline-payments/\(sale.id)"
+        }
+        return [sums, leftover.asWarning]
+    }
+}
+
+extension StaffOrder {
+    /// Feature level 4 does not add up void payments, and level 5 no refunds.
+    fileprivate func agrees(with payments: [OfflinePayment]) -> Bool {
+        var derived = self
+        derived.addUp(payments, at: .paymentMovements)
+        return paidOffline == derived.paidOffline && (voided == derived.voided || price == nil && voided == 0)
+            && received - credited == derived.received - derived.credited && [0, derived.waived].contains(waived)
+    }
+}
+
+extension Reservation {
+    fileprivate func stillCounts(_ payment: OfflinePayment) -> Bool {
+        guard status == .paid, let terms = staffOrder else { return false }
+        if payment.isVoid { return terms.voided == 0 }
+        return isUnpaid && terms.waived == 0 && terms.credited == terms.received
+    }
+}
