@@ -21,10 +21,9 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
     package var query: String {
         switch self {
         case .donations: Self.list(Self.giftColumns, of: .allGifts)
-        case .sales:
-            Self.list("currency, paid as amount, paidBack as returned, type, status, holder, price, due", of: .tickets)
+        case .sales: Self.list(Self.saleColumns, of: .allSales)
         case .attendance: Self.list("type, holder, gate", of: .tickets, by: .usedAt)
-        case .refunds: Self.list("currency, amount, status, reason", of: .refunds)
+        case .refunds: Self.list(Self.refundColumns, of: .allRefunds)
         case .statement: Self.list(Self.movementColumns + ", reference", of: .movements)
         case .orders:
             """
@@ -35,9 +34,18 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
         }
     }
 
+    /// The query for a cluster whose older nodes know neither `all_sales` nor `all_refunds`.
+    package var level5Query: String {
+        switch self {
+        case .sales: Self.list(Self.saleColumns, of: .tickets)
+        case .refunds: Self.list(Self.refundColumns, of: .refunds)
+        case .donations, .attendance, .statement, .orders: query
+        }
+    }
+
     /// The query for a cluster whose older nodes know only the prices that were paid online.
     package var level4Query: String {
-        self == .sales ? Self.list("currency, amount, returned, type, status, holder", of: .tickets) : query
+        self == .sales ? Self.list("currency, amount, returned, type, status, holder", of: .tickets) : level5Query
     }
 
     /// The query for a cluster whose older nodes know neither `all_gifts` nor `reference`.
@@ -54,6 +62,8 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
     }
 
     private static let giftColumns = "currency, amount, returned, donor, source, message"
+    private static let saleColumns = "currency, paid as amount, paidBack as returned, type, status, holder, price, due"
+    private static let refundColumns = "currency, amount, status, reason"
     private static let movementColumns = "currency, amount, account, kind"
 
     private static func list(_ columns: String, of table: QueryTable, by time: QueryField = .at) -> String {

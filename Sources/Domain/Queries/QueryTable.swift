@@ -7,6 +7,8 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
     case movements
     case answers
     case orders
+    case allSales = "all_sales"
+    case allRefunds = "all_refunds"
 
     /// What a row is, for users.
     package var about: String {
@@ -14,7 +16,9 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
         case .allGifts: "A row for each gift: online, offline or imported."
         case .gifts: "A row for each online gift. Cheques, cash and imported gifts are only in all_gifts."
         case .tickets: "A row for each ticket."
-        case .refunds: "A row for each refund."
+        case .refunds: "A row for each refund to a card or wallet."
+        case .allSales: "A row for each ticket. If it is paid offline, a row for its share of each payment and bounce."
+        case .allRefunds: "A row for each refund, including those that you paid yourselves."
         case .movements: "A row for each posted transfer of an event's account."
         case .answers: "A row for each attendee of a meeting."
         case .orders: "A row for each order of an associate's work."
@@ -69,8 +73,24 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
                 (.paidBack, "The part of paid that was refunded, charged back or returned by staff"),
                 (.due, "Its share of what an unpaid order still owes"),
             ]
-        case .refunds:
-            return [(.id, "The refund's id"), (.at, "When it began")] + event + [
+        case .allSales:
+            let first: [(QueryField, String)] = [
+                (.id, "The ticket's id; the payment's if its order never had tickets"),
+                (.at, "When it was sold, or the start of the day of an offline payment or bounce"),
+            ]
+            let ticket: [(QueryField, String)] = Self.tickets.fields.filter {
+                [.type, .status, .holder].contains($0.field)
+            }
+            let money: [(QueryField, String)] = [
+                currency, (.paid, "What was paid; negative for a bounce"),
+                (.paidBack, "The part of paid that was refunded or charged back, at any time"),
+                (.price, "Its price; 0 in a ticket's further rows"),
+                (.due, "Its share of what an unpaid order still owes; 0 in a ticket's further rows"),
+            ]
+            return first + event + money + ticket
+        case .refunds, .allRefunds:
+            let id = self == .refunds ? "The refund's id" : "The id of the refund, or of its offline payment"
+            return [(.id, id), (.at, "When it began")] + event + [
                 currency, (.amount, "The event's share"), (.status, "processing or succeeded"),
                 (.reason, "The reason given"),
             ]

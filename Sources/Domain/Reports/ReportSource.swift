@@ -37,8 +37,13 @@ package enum ReportSource: Hashable, Sendable {
     func resolve(for organization: OrganizationID, in txn: Transaction) async throws -> ReportContent {
         switch self {
         case .builtIn(let report):
-            let earlier = txn.level >= .extendedReports ? report.level4Query : report.level3Query
-            let query = txn.level >= .salePrices ? report.query : earlier
+            let query =
+                switch txn.level {
+                case ..<FeatureLevel.extendedReports: report.level3Query
+                case ..<FeatureLevel.salePrices: report.level4Query
+                case ..<FeatureLevel.paymentMovements: report.level5Query
+                default: report.query
+                }
             return ReportContent(title: report.title, query: query, reference: reference)
         case .query(let text):
             return ReportContent(title: ReportContent.untitled, query: text, reference: nil)
@@ -110,6 +115,7 @@ extension QueryPlan {
         let plan = try QueryPlan(text)
         if plan.isExtended, level < .extendedReports { throw DomainError.upgradeNotFinished }
         if plan.readsSalePrices, level < .salePrices { throw DomainError.upgradeNotFinished }
+        if plan.readsOfflineMovements, level < .paymentMovements { throw DomainError.upgradeNotFinished }
         return plan
     }
 }

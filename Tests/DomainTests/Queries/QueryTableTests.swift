@@ -43,7 +43,8 @@ import Testing
             #expect(rows(.donations).count == totals.count + totals.offlineCount)
             let days = try await world.node.registry[Analytics.self].activity(of: event, for: world.owner).days
             #expect(days.reduce(0) { $0 + $1.combined.amount } == totals.combined.amount)
-            #expect(sum("amount", rows(.refunds)) == balance.gifts.refunded + balance.sales.refunded)
+            let paidByStaff = sum("returned", rows(.donations).filter { $0["source"] == .text("cheque") })
+            #expect(sum("amount", rows(.refunds)) == balance.gifts.refunded + balance.sales.refunded + paidByStaff)
             let accounts: [(String, DefaultReport, Refunds.Funds, LedgerAccount)] = [
                 ("gifts", .donations, balance.gifts, .cause(event)),
                 ("sales", .sales, balance.sales, .eventSales(event)),

@@ -1,12 +1,12 @@
 """A manager without admin rights does the month end on a phone.
 
 The payout's page must have the amounts that the gateway lists for it. hledger must accept the export, and find in it
-the sums that the trial has paid. The nodes' clocks are real, so the running month is closed early.
+the sums that the trial has paid. The nodes' clocks are real, so the API closes the running month early.
 """
 
 import csv
 import io
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 
 from Books.site_charity import CARD, cents, hledger
 from harness import check, eventually, wait_for
@@ -100,17 +100,20 @@ def record_deposit(scene, tess):
     scene.inspect(tess, "books-deposit")
 
 
-def close_month(scene, tess):
+def close_month(scene, tess, charity):
     tess.navigate("Account codes")
     tess.fill("Gifts", "4000")
     tess.press("Save the codes")
     tess.sees("The codes are saved")
     scene.inspect(tess, "books-codes")
     tess.navigate("Books")
+    tess.follow(f"{charity.today.replace(day=1) - timedelta(days=1):%B %Y}")
     tess.follow("Close ")
     scene.inspect(tess, "books-close")
-    tess.tick("Close it early")
     tess.press("Close the month")
+    tess.sees("Closed")
+    charity.treasurer.post(f"{charity.api}/closed-months", {"month": f"{charity.today:%Y-%m}", "early": True})
+    tess.go(f"/organizations/{charity.id}/books")
     tess.sees("Closed", "Net income", "$426.82")
     scene.inspect(tess, "books")
 
@@ -171,7 +174,7 @@ def test_a_treasurer_explains_a_payout_closes_the_month_and_exports_it(scene, cl
         tess.navigate("Money")
         explain_payout(scene, tess, charity)
         record_deposit(scene, tess)
-        close_month(scene, tess)
+        close_month(scene, tess, charity)
         buttons = ("Export for hledger", "Export as CSV")
         files = [download(tess, button) for button in buttons]
         check_exports(*files)

@@ -65,7 +65,7 @@ struct BookPeriodView: Sendable {
         neighbours = [first.adding(-1, .month), last.adding(1, .month)]
             .filter { $0.year >= 1970 && $0 <= visit.today.adding(1, .month).lastOfMonth }
             .map { Link(address: visit.address(ofMonth: $0), text: $0.bookMonth) }
-        if isMonth, !isClosed, first <= visit.today {
+        if isMonth, !isClosed, last < visit.today {
             closing = Link(
                 address: "\(visit.root)/close?month=\(first.description.prefix(7))",
                 text: "Close " + heading

@@ -20,22 +20,11 @@ struct OfflinePaymentPages: OrganizerPageGroup {
                 send: { try await send(form, $0) }
             )
         }
-        return [PageRoute(Self.path, for: .users, show: showPayment)] + forms + redirects
+        return [PageRoute(Self.path, for: .users, show: showPayment)] + forms
     }
 
-    /// Earlier releases had these forms for gifts.
-    private var redirects: [PageRoute] {
-        [("cause", "/correct"), ("refund", "/refund"), ("remove-refund", "/correct"), ("void", "")].map { old, new in
-            @Sendable func redirect(_ call: PageCall) async throws -> PageReply {
-                .redirect(try await platform.offlinePayments.payment(target(call, "gift"), for: call.user()).link + new)
-            }
-            let path = "/organizations/{organization}/offline-gifts/{gift}/" + old
-            return PageRoute(path, for: .users, show: redirect, send: redirect)
-        }
-    }
-
-    private func target(_ call: PageCall, _ name: String = "payment") throws -> OfflinePayments.Target {
-        try OfflinePayments.Target(call.id(name, as: OfflineGiftID.self), of: call.id("organization"))
+    private func target(_ call: PageCall) throws -> OfflinePayments.Target {
+        try OfflinePayments.Target(call.id("payment", as: OfflineGiftID.self), of: call.id("organization"))
     }
 
     @Sendable private func showPayment(_ call: PageCall) async throws -> PageReply {

@@ -128,7 +128,7 @@ struct YearEndView: Sendable {
             ("Refunds and chargebacks, which the books list apart", totals.returned),
             ("Gifts without a donor’s name", totals.unnamed),
             ("Gifts from before your books’ first day", -totals.history),
-            ("Booked in another year than they were given", totals.elsewhen),
+            ("Booked or bounced in another year than they were given", totals.elsewhen),
         ]
         let middle = steps.filter { $1 != 0 }.map { Figure(label: $0, amount: ($1 < 0 ? "− " : "+ ") + text(abs($1))) }
         return Table(

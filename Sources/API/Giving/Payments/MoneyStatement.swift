@@ -59,7 +59,7 @@ extension KeptAmount {
         let reservation = sale.reservation
         if reservation.isUnpaid {
             self.init(money: sale.price, note: MoneyText.exact(sale.due) + " due")
-        } else if reservation.isPricedOffline {
+        } else if reservation.isPricedOffline || reservation.paidOffline != nil {
             let returned = sale.returned.amount > 0 ? MoneyText.exact(sale.returned) + " returned" : nil
             let note = sale.paid.amount == 0 ? "nothing paid" : returned
             self.init(money: Money(sale.paid.amount - sale.returned.amount, reservation.currency), note: note)

@@ -8,7 +8,7 @@ internal import KVStore
 struct OfflineSalePages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
-    var routes: [PageRoute] { [PageRoute("/organize/{event}/offline-sales", for: .users, show: show, send: open)] }
+    var routes: [PageRoute] { [PageRoute("/organize/{event}/offline-sales", for: .users, show: show, send: end)] }
 
     private struct View: Sendable {
         struct Row: Sendable {
@@ -54,11 +54,14 @@ struct OfflineSalePages: OrganizerPageGroup {
         return .page("offline-sales", view, title: "Offline payments: " + event.details.name)
     }
 
-    /// The form of earlier releases leads to the payment.
-    @Sendable private func open(_ call: PageCall) async throws -> PageReply {
+    /// Handles the form that earlier releases had on this page.
+    @Sendable private func end(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
         guard let id = call.form.text("sale").flatMap({ ReservationID($0) }) else { throw Problem.notFound() }
-        return .redirect("/organizations/\(event.organizationID)/offline-payments/\(id)")
+        let change: PaymentChange = call.form.text("step") == "void" ? .void : .refundRest(on: event.today(platform))
+        let payments = platform.registry[OfflinePayments.self]
+        try await call.repeating { try await payments.apply(change, to: id, at: event.id, by: call.user()) }
+        return .redirect("/organize/\(event.id)/offline-sales")
     }
 }
 

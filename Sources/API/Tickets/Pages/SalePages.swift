@@ -162,7 +162,7 @@ struct SalePages: OrganizerPageGroup {
                 return PaymentRow(state: payment.state, text: text, link: payment.pageLink)
             },
             dueBack: dueBack.amount > 0 ? MoneyText.exact(dueBack) : nil,
-            mayBePaidLate: !reservation.isUnpaid && reservation.isPricedOffline,
+            mayBePaidLate: reservation.isLapsedOrder || !reservation.isUnpaid && reservation.isPricedOffline,
             due: reservation.isUnpaid ? MoneyText.exact(sale.due) : nil,
             payBy: reservation.staffOrder?.payBy.map { DonorsText.day(event.day(at: $0)) },
             hasReceipt: sale.hasReceipt,

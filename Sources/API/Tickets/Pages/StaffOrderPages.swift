@@ -109,7 +109,7 @@ struct StaffOrderPages: OrganizerPageGroup {
         init(_ order: Reservation) {
             who = order.holderName(in: [:])
             total = MoneyText.short(order.outstanding > 0 ? Money(order.outstanding, order.currency) : order.total)
-            issuesTickets = order.tickets.isEmpty
+            issuesTickets = order.tickets.isEmpty && !order.isLapsedOrder
             currency = order.currency.code
             back = "/organize/\(order.event)/sales/\(order.id)"
             (isUnpaid, hasAddress) = (order.isUnpaid, !order.isKeptByStaff)
@@ -128,7 +128,9 @@ struct StaffOrderPages: OrganizerPageGroup {
         let (event, order) = try await order(call)
         var form = call.form
         form.suggest(event.today(platform).description, for: "date")
-        if order.isPricedOffline, order.outstanding == 0 { form.suggest("yes", for: "allowExcess") }
+        if order.isLapsedOrder || order.isPricedOffline && order.outstanding == 0 {
+            form.suggest("yes", for: "allowExcess")
+        }
         return .page("staff-order-payment", PaymentView(order), title: "Record a payment", form: form)
     }
 
@@ -148,7 +150,7 @@ struct StaffOrderPages: OrganizerPageGroup {
                     entry,
                     of: order.id,
                     once: key,
-                    answer: ReservationSchemas.answer
+                    answer: { ReservationSchemas.reservation.recorded($0, status: 200) }
                 )
             }
             return .redirect("/organize/\(event.id)/sales/\(order.id)")

@@ -46,7 +46,8 @@ package struct StaffOrderRoutes: RouteGroup {
             Route(
                 .payStaffOrderOffline,
                 "Records an offline payment of an unpaid or held staff order. For organizers of the event.",
-                details: "Any amount settles a held order, and issues its tickets. An unpaid one can be paid in parts.",
+                details: "Any amount settles a held order, and issues its tickets. An unpaid one can be paid in parts. "
+                    + "Money for a cancelled event issues none, and is due back.",
                 for: .users(foreign: 404),
                 key: .required,
                 body: Self.entry,
@@ -60,7 +61,7 @@ package struct StaffOrderRoutes: RouteGroup {
                     call.body,
                     of: call.id("reservation"),
                     once: call.requiredKey,
-                    answer: ReservationSchemas.answer
+                    answer: { ReservationSchemas.reservation.recorded($0, status: 200) }
                 )
             },
         ]
@@ -161,7 +162,7 @@ package struct StaffOrderRoutes: RouteGroup {
         )
         let about = "Settles an unpaid order at any amount. Its price becomes what was paid."
         entry.isFinal = body.optional("final", .rareFlag, or: false, about)
-        let excess = "Accepts more than is due, also for a paid order. Staff must return the excess."
+        let excess = "Accepts more than is due, also for a paid or expired order. Staff must return the excess."
         entry.allowsExcess = body.optional("allowExcess", .rareFlag, or: false, excess)
         return entry
     }

@@ -43,8 +43,8 @@ package enum PaymentChange: Sendable {
         let amount: Int64
         let date: CalendarDate
         let isFromHand: Bool
-        /// By default, it is due again if the order is not paid in full.
-        let isDueAgain: Bool?
+        /// By default, a corrected refund stays as it was, and a new one is due again if the order is unpaid.
+        fileprivate(set) var isDueAgain: Bool?
 
         package init(_ amount: Int64, on date: CalendarDate, isFromHand: Bool = false, isDueAgain: Bool? = nil) {
             self.amount = amount
@@ -72,7 +72,14 @@ package enum PaymentChange: Sendable {
             if let reference = new.reference { payment.reference = reference }
             payment.status = new.status ?? payment.status
             if let refunds = new.refunds {
-                payment.refunds = refunds.map { old.payment.refunds.first(where: $0.describes) ?? stored($0) }
+                var replaced = payment.refunds.filter { known in !refunds.contains { $0.describes(known) } }[...]
+                payment.refunds = refunds.map { refund in
+                    if let unchanged = old.payment.refunds.first(where: refund.describes) { return unchanged }
+                    var corrected = refund
+                    let previous = replaced.popFirst().flatMap { $0.isUnclassified ? nil : $0 }
+                    corrected.isDueAgain = refund.isDueAgain ?? previous?.isDueAgain
+                    return stored(corrected)
+                }
             }
         case .bounce(let day):
             guard !payment.isVoid || payment.bouncedOn == day else {
@@ -123,16 +130,16 @@ package enum PaymentChange: Sendable {
 extension PaymentChange.Refund {
     fileprivate func describes(_ refund: OfflineRefund) -> Bool {
         (amount, date, isFromHand) == (refund.amount, refund.date, refund.isFromHand)
-            && isDueAgain != !refund.isDueAgain
+            && (isDueAgain == nil || isDueAgain == refund.isDueAgain && !refund.isUnclassified)
     }
 
     fileprivate func stored(for old: RecordedPayment, at now: Instant, _ level: FeatureLevel) -> OfflineRefund {
         var refund = OfflineRefund(date: date, amount: amount, recordedAt: now)
         (refund.isByHand, refund.isFromHand) = (true, isFromHand)
         guard let order = old.order else { return refund }
-        refund.isDueAgain = isDueAgain ?? (order.isUnpaid && level >= .paymentMovements)
+        if level < .paymentMovements, !isFromHand, isDueAgain != true { return .unclassified(amount, on: date) }
         // Returning an excess never lowers the price.
-        if amount <= order.overpaid, level >= .paymentMovements { refund.isDueAgain = true }
+        refund.isDueAgain = amount <= order.overpaid || isDueAgain ?? order.isUnpaid
         return refund
     }
 }

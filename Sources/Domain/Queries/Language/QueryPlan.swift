@@ -25,6 +25,9 @@ package struct QueryPlan: Sendable {
     /// Whether it has columns that nodes below feature level 5 refuse.
     package var readsSalePrices: Bool { fields.contains { [.price, .paid, .paidBack, .due].contains($0) } }
 
+    /// Whether it has a table that nodes below feature level 6 refuse.
+    package var readsOfflineMovements: Bool { table == .allSales || table == .allRefunds }
+
     /// The columns that are read from the table. A *source row* has their values in this order.
     var fields: [QueryField] = []
     var filter: Test?

@@ -10,21 +10,21 @@ extension RowBuilder {
     mutating func tickets(
         _ entries: [EntryPage.Entry],
         of event: EventSummary,
-        in zone: NamedTimeZone
+        in table: QueryTable,
+        _ zone: NamedTimeZone
     ) async throws(TransactionError) -> [[QueryValue]] {
         let tickets = try entries.records(of: Ticket.self)
         let hasReturns = (needs(.returned) || needs(.paidBack)) && (event.hasRefunds || event.hasChargebacks)
         var reservations: [Reservation] = []
-        if needs(.at) || hasReturns || needs(.holder)
-            || [.paidOffline, .price, .paid, .paidBack, .due].contains(where: needs)
-        {
+        let needsPayments = table == .allSales || [.at, .paid, .paidBack].contains(where: needs)
+        if needsPayments || hasReturns || [.holder, .paidOffline, .price, .due].contains(where: needs) {
             reservations = try await snapshot.reservations(of: tickets)
         }
         var times = needs(.at) ? try await saleTimes(of: reservations) : [:]
         let returned = hasReturns ? try await returnedAmounts(of: reservations, to: event) : [:]
         let types = needs(.type) ? try await typeNames(tickets.map(\.type).withoutDuplicates(), of: event.id) : [:]
         let sales = Dictionary(uniqueKeysWithValues: reservations.map { ($0.id, $0) })
-        let ordered = [.at, .paid, .paidBack].contains(where: needs) ? reservations.filter(\.isPricedOffline) : []
+        let ordered = needsPayments ? reservations.filter(\.isPricedOffline) : []
         let offline = try await snapshot.sales(ordered, of: event.id, by: event.organization)
         let orders = Dictionary(uniqueKeysWithValues: offline.map { ($0.reservation.id, $0) })
         for sale in offline {
@@ -34,8 +34,13 @@ extension RowBuilder {
         }
         let named = tickets.map { ticket in sales[ticket.reservation].map { ticket.namedHolder(soldBy: $0) } }
         let holders = needs(.holder) ? try await names(of: named) : []
-        return rows(for: tickets.indices, of: event) { index, field in
-            let ticket = tickets[index]
+        let incomes = table == .allSales ? orders.mapValues(\.offlineIncome) : [:]
+        let items = tickets.indices.flatMap { index -> [(index: Int, income: OfflineIncome?, isFirst: Bool)] in
+            let own = incomes[tickets[index].reservation] ?? []
+            return own.isEmpty ? [(index, nil, true)] : own.indices.map { (index, own[$0], $0 == 0) }
+        }
+        return rows(for: items, of: event) { item, field in
+            let (ticket, income) = (tickets[item.index], item.income)
             // All guest users have the same name. A guest's own is stored with the purchase or with the ticket.
             let sale = sales[ticket.reservation].flatMap { ticket.isWithBuyer(of: $0) ? $0 : nil }
             let hasNoAccount = ticket.holder.isGuest || ticket.isKeptByOrganization || sale?.isKeptByStaff == true
@@ -46,20 +51,22 @@ extension RowBuilder {
             let returnedOnline = Money(returned[ticket.id] ?? 0, zero.currency)
             return switch field {
             case .id: QueryValue(id: ticket.id)
-            case .at: times[ticket.reservation].map(QueryValue.time) ?? .null
+            case .at:
+                (income.map { zone.startOfDay($0.date) } ?? times[ticket.reservation]).map(QueryValue.time) ?? .null
             case .currency: .text(ticket.price.currency.code)
             case .amount: .money(ticket.price)
             case .returned: .money(returnedOnline)
             case .type: QueryValue(text: types[ticket.type])
             case .status: .text(ticket.status.name)
-            case .holder: guest.map(QueryValue.text) ?? holders[index]
+            case .holder: guest.map(QueryValue.text) ?? holders[item.index]
             case .usedAt: ticket.use.map { .time($0.at) } ?? .null
             case .gate: QueryValue(text: ticket.use?.gate)
             case .tableNumber: ticket.tableNumber.map(QueryValue.integer) ?? .null
             case .paidOffline: .money(share(order?.paidOffline) ?? zero)
+            case .price where !item.isFirst, .due where !item.isFirst: .money(zero)
             case .price: .money(share(order?.isPricedOffline == true ? order?.price : nil) ?? ticket.price)
-            case .paid: .money(share(orders[ticket.reservation]?.paid) ?? ticket.price)
-            case .paidBack: .money(share(orders[ticket.reservation]?.returned) ?? returnedOnline)
+            case .paid: .money(share(income?.paid ?? orders[ticket.reservation]?.paid) ?? ticket.price)
+            case .paidBack: .money(share(income?.paidBack ?? orders[ticket.reservation]?.returned) ?? returnedOnline)
             case .due: .money(share(order?.due) ?? zero)
             default: .null
             }

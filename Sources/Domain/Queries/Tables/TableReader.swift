@@ -93,13 +93,14 @@ struct TableReader: Sendable {
         }
         switch section {
         case .meeting(let meeting, _): return forward(MeetingKeys.attendees(of: meeting))
-        case .offlineGifts: return forward(GiftScan.offlineGifts(of: organization))
+        case .offlineSales: return reversed([OfflineSale.keys(of: organization)])
+        case .offlineGifts, .refundsOfOfflineGifts: return forward(GiftScan.offlineGifts(of: organization))
         case .orders: return reversed([OrderKeys.orders(of: organization)])
         case .event(let event):
             let gifts = event.homes.all.map { LedgerKeys.entries(of: .cause(event.id), in: $0) }
             return switch table {
-            case .tickets: forward(TicketKeys.tickets(of: event.id))
-            case .refunds: reversed([RefundKeys.refunds(of: event.id)])
+            case .tickets, .allSales: forward(TicketKeys.tickets(of: event.id))
+            case .refunds, .allRefunds: reversed([RefundKeys.refunds(of: event.id)])
             case .movements: reversed(gifts + [LedgerKeys.entries(of: .eventSales(event.id))])
             default: reversed(gifts)
             }
@@ -113,10 +114,22 @@ struct TableReader: Sendable {
         switch (section, table) {
         case (.meeting(let meeting, let event), _): try await builder.answers(entries, to: meeting, of: event)
         case (.orders(let events), _): try await builder.orders(entries, events: events)
-        case (.event(let event), .tickets): try await builder.tickets(entries, of: event, in: zone)
-        case (.event(let event), .refunds): try await builder.refunds(entries, of: event)
+        case (.event(let event), .tickets), (.event(let event), .allSales):
+            try await builder.tickets(entries, of: event, in: table, zone)
+        case (.event(let event), .refunds), (.event(let event), .allRefunds):
+            try await builder.refunds(entries, of: event)
         case (.event(let event), .movements): try await builder.movements(entries, of: event)
         case (.event(let event), _): try await builder.gifts(entries, of: event, in: table, giftScan())
+        case (.offlineSales(let events), .allSales):
+            try await builder.salesWithoutTickets(entries.records(of: OfflineSale.self), events: events, in: zone)
+        case (.offlineSales(let events), _):
+            try entries.records(of: OfflineSale.self).flatMap {
+                builder.refunds(of: $0.payment, id: $0.id, event: ($0.event, events[$0.event]), in: zone)
+            }
+        case (.refundsOfOfflineGifts(let events), _):
+            try entries.records(of: OfflineGift.self).flatMap {
+                builder.refunds(of: $0.payment, id: $0.id, event: ($0.event, events[$0.event]), in: zone)
+            }
         case (.offlineGifts, _): try await builder.offlineGifts(entries, in: zone, giftScan())
         }
     }

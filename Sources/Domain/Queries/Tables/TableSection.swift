@@ -27,20 +27,22 @@ struct EventSummary: Sendable {
     }
 }
 
-/// The part of a table that belongs to one event or meeting, or all orders or offline gifts.
+/// The part of a table that belongs to one event or meeting, or all orders, offline gifts or offline sales.
 enum TableSection: Sendable {
     case event(EventSummary)
     case meeting(MeetingID, of: EventSummary?)
     /// With the names of the organization's events.
     case orders(events: [EventID: String])
     case offlineGifts(count: Int)
+    case refundsOfOfflineGifts(events: [EventID: String])
+    case offlineSales(events: [EventID: String])
 
     /// The number of entries, or 0 if it is unknown.
     var expectedEntries: Int {
         switch self {
         case .event(let event): event.gifts
         case .offlineGifts(let count): count
-        case .meeting, .orders: 0
+        case .meeting, .orders, .refundsOfOfflineGifts, .offlineSales: 0
         }
     }
 
@@ -59,10 +61,16 @@ enum TableSection: Sendable {
             let batch = Array(ids[start...].prefix(PageRequest.limits.upperBound))
             events += try await snapshot.requiredEvents(batch).map(EventSummary.init)
         }
+        let names = Dictionary(uniqueKeysWithValues: events.map { ($0.id, $0.name) })
         switch table {
         case .answers: return try await meetings(of: organization, events, in: snapshot)
-        case .orders: return [.orders(events: Dictionary(uniqueKeysWithValues: events.map { ($0.id, $0.name) }))]
+        case .orders: return [.orders(events: names)]
         case .refunds: break
+        case .allRefunds:
+            return events.map { .event($0) } + [.refundsOfOfflineGifts(events: names), .offlineSales(events: names)]
+        case .allSales:
+            try await readReturns(of: &events, in: snapshot)
+            return events.map { .event($0) } + [.offlineSales(events: names)]
         case .tickets: try await readReturns(of: &events, in: snapshot)
         case .movements, .gifts: try await readHomes(of: &events, in: snapshot)
         case .allGifts:

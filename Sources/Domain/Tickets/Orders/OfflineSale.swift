@@ -112,11 +112,7 @@ package struct OfflineSale: Record, Hashable {
         agreedPrice = try reader.signed(ifPresent: 15)
         isCorrected = try reader.flag(ifPresent: 16) ?? false
         if isVoid { payment.status = bouncedOn.map { .bounced(on: $0) } ?? .removed }
-        if let returnedOn {
-            var refund = OfflineRefund(date: returnedOn, amount: money.amount, recordedAt: Instant(milliseconds: 0))
-            refund.isByHand = true
-            payment.refunds = [refund]
-        }
+        if let returnedOn { payment.refunds = [.unclassified(money.amount, on: returnedOn)] }
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -128,8 +124,7 @@ package struct OfflineSale: Record, Hashable {
         writer.choice(6, method)
         writer.text(7, date.description)
         writer.text(8, reference)
-        // Feature level 4 has only this kind of refund.
-        let whole = payment.refunds.first { $0.amount == money.amount && !$0.isFromHand && !$0.isDueAgain }
+        let whole = payment.refunds.first { $0.amount == money.amount && $0.isUnclassified }
         writer.text(9, whole?.date.description)
         writer.flag(10, isVoid ? true : nil)
         writer.id(11, order == id ? nil : order)
@@ -173,6 +168,17 @@ extension OfflineSale: TableRecord {
     static func list(of event: EventID, _ organization: OrganizationID) -> DomainKey {
         Table.offlineSalesOfEvents.rows(ownedBy: organization).appending(event)
     }
+}
+
+extension OfflineRefund {
+    /// The only refund of a sale below feature level 6. It is neither due again nor lowers the price, until staff choose.
+    package static func unclassified(_ amount: Int64, on date: CalendarDate) -> OfflineRefund {
+        var refund = OfflineRefund(date: date, amount: amount, recordedAt: Instant(milliseconds: 0))
+        refund.isByHand = true
+        return refund
+    }
+
+    package var isUnclassified: Bool { self == .unclassified(amount, on: date) }
 }
 
 extension CalendarDate {

@@ -2,8 +2,8 @@ package import DomainCore
 
 /// The balance of an order whose money is outside the ledger. All amounts are in minor units.
 ///
-/// A refund that lowers the price first covers the cancelled places. The balance therefore does not depend on whether
-/// staff cancel a place before or after they record its refund.
+/// A refund that lowers the price first covers any excess and the cancelled places. The balance therefore does not
+/// depend on whether staff cancel a place before or after they record its refund.
 extension Reservation {
     /// The amount that is still to pay or, for a cancelled order, that was still to pay.
     package var outstanding: Int64 {
@@ -14,18 +14,34 @@ extension Reservation {
     /// The price less cancelled places and the refunds that lower it, however the sale is paid.
     package var netPrice: Money {
         guard isPricedOffline else { return Money(price.amount - refunded.amount, currency) }
-        return Money(max(0, min(priceOfRemainingPlaces, price.amount - (staffOrder?.waived ?? 0))), currency)
+        let reduced = price.amount + overpaid - (staffOrder?.waived ?? 0)
+        return Money(max(0, min(priceOfRemainingPlaces, reduced)), currency)
     }
 
-    /// The money that has arrived beyond the whole price, and has not gone back.
+    /// The money that has arrived beyond the whole price, less the refunds that are due again.
     package var overpaid: Int64 { max(0, (staffOrder?.credited ?? 0) - price.amount) }
 
     var offlinePaymentIDs: [ReservationID] { paidOffline == nil ? [] : [id] + (staffOrder?.laterPayments ?? []) }
 
-    var priceOfRemainingPlaces: Int64 { Int64(Int128(price.amount) * Int128(billedPlaces) / Int128(places)) }
+    var priceOfRemainingPlaces: Int64 { remainingPart(of: price.amount) }
 
     /// The lowest price of all places at which the remaining ones cost what has been paid for them.
-    var settlingPrice: Int64 { max(1, (paidForRemainingPlaces * places + billedPlaces - 1) / billedPlaces) }
+    var settlingPrice: Int64 { wholePrice(withRemainingPart: paidForRemainingPlaces) }
+
+    /// Returns the price that a final payment sets after its amount has changed by `difference`.
+    func agreedPrice(_ agreed: Int64, correctedBy difference: Int64) -> Int64 {
+        // A price above all payments was agreed after places were cancelled, so the money is only for the others.
+        guard difference != 0, agreed > staffOrder?.paidOffline ?? 0 else { return max(1, agreed + difference) }
+        return wholePrice(withRemainingPart: remainingPart(of: agreed) + difference)
+    }
+
+    private func remainingPart(of whole: Int64) -> Int64 {
+        Int64(Int128(whole) * Int128(billedPlaces) / Int128(places))
+    }
+
+    private func wholePrice(withRemainingPart part: Int64) -> Int64 {
+        max(1, (part * places + billedPlaces - 1) / billedPlaces)
+    }
 
     /// For a cancelled order, the places that it had last.
     private var billedPlaces: Int64 {

@@ -61,7 +61,7 @@ package struct StaffOrder: Record, Hashable {
         paidOffline = payments.reduce(0) { $0 + $1.money.amount }
         voided = payments.filter(\.isVoid).reduce(0) { $0 + $1.money.amount }
         guard level >= .paymentMovements else { return }
-        let refunds = payments.filter { $0.status != .removed }.flatMap(\.refunds)
+        let refunds = payments.filter { $0.status != .removed }.flatMap(\.refunds).filter { !$0.isUnclassified }
         dueAgain = refunds.filter(\.isDueAgain).reduce(0) { $0 + $1.amount }
         waived = refunds.reduce(0) { $0 + $1.amount } - dueAgain
     }
@@ -105,6 +105,9 @@ extension Reservation {
     package var isKeptByStaff: Bool { staffOrder != nil && !holder.isGuest }
 
     package var paidOffline: Money? { staffOrder?.paidOffline.map { Money($0, currency) } }
+
+    /// Whether staff held its places for a payment by link, and the hold has ended. Money for it is due back.
+    package var isLapsedOrder: Bool { staffOrder != nil && !isHeld && !isSold }
 
     package var hasTables: Bool { items.contains { $0.admits > 1 } }
 }

@@ -59,7 +59,7 @@ extension StaffOrders {
         return order
     }
 
-    /// Records a payment of an order that is priced offline, even if it was cancelled meanwhile.
+    /// Records a payment of an order, even if it was cancelled meanwhile. It issues no tickets.
     ///
     /// - Parameter newID: The id of the payment, unless it is the order's first.
     @discardableResult
@@ -71,6 +71,12 @@ extension StaffOrders {
         in txn: Transaction
     ) async throws -> OfflineSale {
         try old.requireNoPendingPayment()
+        var entry = entry
+        if !old.isSold {
+            // A late success of its card payment could still buy the places.
+            guard old.sale == nil else { throw DomainError.paymentInProgress }
+            (entry.isFinal, entry.allowsExcess) = (false, true)
+        }
         guard var terms = old.staffOrder, let event = try await txn.event(old.event) else { throw DomainError.notFound }
         let id = terms.paidOffline == nil ? old.id : newID
         var sale = try await OfflineSale(entry, id: id, for: old, of: event.organizationID, at: txn.now())
@@ -127,7 +133,8 @@ extension StaffOrders {
         order.staffOrder?.price = before.price.amount
         order.staffOrder?.addUp(all.map(\.payment), at: txn.level)
         if let agreed {
-            all[index].agreedPrice = isFinal == false ? nil : max(1, agreed + payment.money.amount - old.money.amount)
+            let corrected = before.agreedPrice(agreed, correctedBy: payment.money.amount - old.money.amount)
+            all[index].agreedPrice = isFinal == false ? nil : corrected
         } else if isFinal == true, !payment.isVoid {
             all[index].agreedPrice = order.settlingPrice
         }

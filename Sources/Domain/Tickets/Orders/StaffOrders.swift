@@ -107,6 +107,7 @@ package struct StaffOrders: Sendable {
     }
 
     /// Records an offline payment of an unpaid order, or issues the tickets of one that awaits payment through its link.
+    /// After the event's cancellation, it records only the money.
     ///
     /// - Returns: The outcome. Refusals: `already-paid`, `payment-in-progress`, `event-closed`.
     /// - Throws: ``DomainError`` `not-found`, `hold-expired` or `invalid`.
@@ -123,14 +124,16 @@ package struct StaffOrders: Sendable {
         let tickets = try await services.ids.mint(at: homes).sorted().map { TicketID($0) }
         return try await Requests(services).run(key, .init(.reservationChange, id)) { txn in
             guard let held = try await txn.reservation(id, of: known.holder) else { throw DomainError.notFound }
-            if held.outstanding > 0 || entry.allowsExcess && held.isSold && held.isPricedOffline {
-                let event = try await context.event(held.event, organizedBy: key.caller, or: .notFound, in: txn)
+            let event = try await context.event(held.event, organizedBy: key.caller, or: .notFound, in: txn)
+            let isExcess = entry.allowsExcess && (held.isLapsedOrder || held.isSold && held.isPricedOffline)
+            let isTooLate = event.status == .cancelled && !held.isSold && txn.level >= .paymentMovements
+            if held.outstanding > 0 || isExcess || isTooLate {
                 let newID = ReservationID(tickets[0].rawValue)
                 let sale = try await addPayment(entry, to: held, newID: newID, by: key.caller, in: txn)
                 try await log(.offlineSaleRecorded, held, amount: sale.money, of: event, by: key.caller, in: txn)
                 return answer(VisibleReservation(try await txn.reservation(id, of: known.holder) ?? held))
             }
-            let event = try await sellingEvent(known.event, for: key.caller, in: txn)
+            try event.requireStaffSales()
             try held.requireHold(at: try await txn.now())
             return answer(try await issue(held, replacing: held, tickets, entry, of: event, by: key.caller, in: txn))
         }
@@ -159,8 +162,7 @@ package struct StaffOrders: Sendable {
 
     func sellingEvent(_ id: EventID, for user: UserID, in txn: Transaction) async throws -> Event {
         let event = try await context.event(id, organizedBy: user, or: .notFound, in: txn)
-        if event.isHiddenByAdmin { throw DomainError.hiddenEvent }
-        guard event.status != .cancelled else { throw DomainError.salesClosed(event.status) }
+        try event.requireStaffSales()
         return event
     }
 
@@ -250,6 +252,13 @@ package struct StaffOrders: Sendable {
     func save(_ sale: OfflineSale, replacing old: OfflineSale?, in txn: Transaction) async throws {
         try await txn.saveAndCount(sale, replacing: old)
         for observer in observers { try await observer.offlineSaleChanged(sale, from: old, in: txn) }
+    }
+}
+
+extension Event {
+    fileprivate func requireStaffSales() throws(DomainError) {
+        if isHiddenByAdmin { throw .hiddenEvent }
+        guard status != .cancelled else { throw .salesClosed(status) }
     }
 }
 

@@ -29,14 +29,15 @@ package struct Sale: Sendable {
     }
 
     package var hasReceipt: Bool {
+        guard reservation.isSold else { return false }
         guard reservation.isPricedOffline else { return price.amount > 0 && paid.amount >= price.amount }
         return paid.amount > 0 && reservation.outstanding == 0
     }
 
     /// Returns the offline money that staff must give back, because places were cancelled or too much has arrived.
     package func dueBack(at event: Event) -> Money {
-        guard reservation.isPricedOffline else { return .zero(reservation.currency) }
-        let earned = reservation.isDueBack(at: event) ? 0 : reservation.priceOfRemainingPlaces
+        guard reservation.paidOffline != nil else { return .zero(reservation.currency) }
+        let earned = reservation.isDueBack(at: event) || !reservation.isSold ? 0 : reservation.priceOfRemainingPlaces
         return Money(max(0, paid.amount - returned.amount - earned), reservation.currency)
     }
 

@@ -22,7 +22,7 @@ struct DinnerRule: VerificationRule {
                     let later = order.staffOrder?.laterPayments ?? []
                     let isListed =
                         later.isEmpty ? order.paidOffline == sale.money : ([order.id] + later).contains(sale.id)
-                    return isListed && order.isSold && order.total.amount == 0 && order.sale == nil
+                    return isListed && (!order.isSold || order.total.amount == 0) && order.sale == nil
                 }
             ]
         default: return []

@@ -111,6 +111,63 @@ import Testing
             expect(try await scene.accounts(march) == ["undeposited 500 0 500", "bank 0 500 0"])
         }
     }
+
+    @Test func aCorrectionBooksTheRefundThatAVoidOfAnEarlierLevelRemoved() async throws {
+        try await TreasurerScene.run { scene in
+            scene.server.backend.level = .wholeBooks
+            let gift = try await scene.cheque(200)
+            expect(try await scene.deposit([gift]).status == 201)
+            try await scene.change(gift, "refunds", #"{"amount": 50, "date": "2031-03-09"}"#)
+            try await scene.void(gift)
+            scene.server.backend.level = .newest
+            expect(try await scene.changes(march) == [:])
+            try await scene.change(gift, "correct", "{}")
+            expect(try await scene.changes(march) == ["bank": -50, "refunds": 50])
+            try await scene.expectSumsToMatchLines()
+        }
+    }
+
+    @Test(arguments: [FeatureLevel.wholeBooks, .newest])
+    func theFormsOfEarlierReleasesStillChangeAGift(level: FeatureLevel) async throws {
+        try await TreasurerScene.run { scene in
+            scene.server.backend.level = level
+            let (gift, tess) = try await (scene.cheque(2_000, method: "transfer"), scene.browser())
+            func form(_ name: String) async throws -> Browser.WebForm {
+                let path = "/organizations/\(scene.organization)/offline-gifts/\(gift)/"
+                var form = Browser.WebForm(head: #"action="?send""#, body: "", on: path + name)
+                form.fields = try await tess.open(path + "refund").form().fields
+                return form
+            }
+            expect(try await tess.send(form("refund"), ["amount": "21"]).text.contains("at most the remaining"))
+            let refund = try await form("refund")
+            for _ in 0..<2 { _ = try await tess.send(refund, ["amount": "5"]) }
+            expect(try await scene.changes(march) == ["bank": 1_500, "gifts": -2_000, "refunds": 500])
+            _ = try await tess.send(form("remove-refund"))
+            expect(try await scene.changes(march) == ["bank": 2_000, "gifts": -2_000])
+            expect(try await tess.send(form("cause"), ["event": scene.cause("Wells")]).text.contains("$20 for Wells"))
+            _ = try await tess.send(form("void"))
+            expect(try await scene.changes(march) == [:])
+        }
+    }
+
+    @Test func thePagesOfferToCloseOnlyAMonthThatHasEnded() async throws {
+        try await TreasurerScene.run { scene in
+            let (tess, books) = (try await scene.browser(), "/organizations/\(scene.organization)/books")
+            expect(try await !tess.open(books).text.contains("Close March"))
+            expect(try await !tess.open(books + "/close?month=2031-03").text.contains("Close the month"))
+            expect(try await tess.open(books + "?" + february).text.contains("Close February"))
+            let form = try await tess.open(books + "/close?month=2031-02").form()
+            expect(try await tess.send(form, ["month": "2031-03", "early": "yes"]).text.contains("Closed"))
+        }
+    }
+
+    @Test func aCauseWhoseOnlyGiftIsRefundedDoesNotAskForTheFirst() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.change(scene.cheque(200), "refunds", #"{"amount": 200, "date": "2031-03-09"}"#)
+            let text = try await scene.browser().open("/causes/\(scene.event)").text
+            #expect(text.contains("1 gift") && !text.contains("No gifts yet"), "\(text)")
+        }
+    }
 }
 
 extension TreasurerScene {

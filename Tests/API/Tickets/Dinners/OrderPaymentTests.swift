@@ -1,6 +1,8 @@
 import Domain
 import DomainHarness
 import HTTPTypes
+import KVStore
+import ModelStore
 import TestAssertions
 import Testing
 
@@ -9,6 +11,7 @@ import Testing
 
 @Suite struct OrderPaymentTests {
     private static let byInvoice = #""payment": "invoice""#
+    private static let byLink = #""payment": "link", "email": "\#(GuestScene.address)""#
     private static let year = "?from=2020-01-01&to=2020-12-31"
 
     @Test func aRefundedPartOfAnUnpaidOrderIsDueAgain() async throws {
@@ -133,9 +136,199 @@ import Testing
             expect(try await scene.promised() == 4_000)
         }
     }
+
+    @Test func anImportedGiftPaysAPromiseUntilItBounces() async throws {
+        try await DinnerScene.run { scene in
+            let party = try await scene.add("Vera", scene.seat)
+            try await scene.raisePaddle(of: party)
+            let file = "name,amount,date,method\nOkafor Trust,30,2020-01-02,cheque\n"
+            let upload = try await scene.make(scene.organization + "/imports?eventId=\(scene.id)", file)
+            try await scene.must(.post, "/v1/imports/\(upload)/confirm", "{}")
+            try await scene.base.runJobs()
+            let gift = try #require(try await scene.items(scene.organization + "/gifts").first?["id"].string)
+            try await scene.must(
+                .post,
+                scene.event + "/promisers/\(party.id)/attached-gifts",
+                #"{"giftId": "\#(gift)"}"#
+            )
+            expect(try await scene.promised() == 2_000)
+            try await scene.change(gift, "bounce", #"{"date": "2020-01-05"}"#)
+            expect(try await scene.promised() == 5_000)
+        }
+    }
+
+    @Test func theReportsDateEachMovementAsTheBooksDo() async throws {
+        try await DinnerScene.run { scene in
+            let party = try await scene.add("Vera", scene.seat, Self.byInvoice + #", "quantity": 2"#)
+            try await scene.receive(20_001, for: party)
+            try await scene.must(
+                .post,
+                party.path + "/offline-payment",
+                #"{"method": "transfer", "date": "2021-01-04"}"#
+            )
+            try await scene.change(party.id, "refunds", #"{"amount": 501, "date": "2021-02-01"}"#)
+            try await scene.change(party.id, "bounce", #"{"date": "2022-01-05"}"#)
+            try await scene.raisePaddle(of: party)
+            let gift = try await scene.payPromise(5_000, of: party, keepingRestDue: true)
+            try await scene.change(gift, "refunds", #"{"amount": 70, "date": "2022-03-01"}"#)
+
+            let (sales, refunds) = try await (scene.years(of: .sales), scene.years(of: .refunds))
+            #expect(sales == [2020: 20_001, 2021: 3_999, 2022: -20_001])
+            #expect(refunds == [2021: 501, 2022: 70])
+            for year in 2020...2022 {
+                let period = "?from=\(year)-01-01&to=\(year)-12-31"
+                expect(try await scene.balance("tickets", in: period) == -sales[year, default: 0])
+                expect(try await scene.balance("refunds", in: period) == refunds[year, default: 0])
+            }
+            for (column, total) in [("price", 24_000), ("due", 20_001), ("returned", 501)] {
+                expect(try await scene.years(of: .sales, column) == [2020: total, 2021: 0, 2022: 0])
+            }
+        }
+    }
+
+    @Test func anEarlierLevelStoresNoQueryOfMovements() async throws {
+        try await DinnerScene.run { scene in
+            scene.base.server.backend.level = .invoices
+            for report in ["sales", "refunds"] {
+                try await scene.must(.post, "/v1/reports", #"{"report": "\#(report)", "format": "csv"}"#)
+                let own = #"{"query": "select id from all_\#(report)", "format": "csv"}"#
+                expect(try await scene.send(.post, "/v1/reports", own).code == "upgrade-not-finished")
+            }
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func aLinkOrderOfACancelledEventTakesMoneyToReturn(hasHoldEnded: Bool) async throws {
+        try await DinnerScene.run { scene in
+            let party = try await scene.add("Vera", scene.seat, Self.byLink)
+            try await scene.must(.post, scene.event + "/cancel", "{}")
+            if hasHoldEnded { try await scene.base.runJobs() }
+            try await scene.receive(12_000, for: party)
+            try await scene.base.runJobs()
+            expect(try await scene.get(party.path)["status"].string == "cancelled")
+            expect(try await scene.send(.get, party.path + "/receipt").code == "not-paid")
+            expect(try await scene.dueBack() + [scene.balance("undeposited")] == [12_000, 12_000])
+            expect(try await scene.years(of: .sales) == [2020: 12_000])
+            try await scene.change(party.id, "refunds", #"{"amount": 12000, "date": "2020-01-02", "from": "hand"}"#)
+            expect(try await scene.dueBack() + [scene.balance("undeposited")] == [0, 0])
+        }
+    }
+
+    @Test func aReleasedLinkOrderTakesMoneyOnlyAsAnExcess() async throws {
+        try await DinnerScene.run { scene in
+            let (party, browser) = try await (scene.add("Vera", scene.seat, Self.byLink), scene.browser())
+            try await scene.must(.delete, party.path)
+            let plain = #"{"method": "cheque", "date": "2020-01-01"}"#
+            expect(try await scene.send(.post, party.path + "/offline-payment", plain).code == "hold-expired")
+            let page = "/organize/\(scene.id)/sales/\(party.id)"
+            try await browser.expectLinks(along: [page, page + "/payment"])
+            let saved = try await browser.send(browser.open(page + "/payment").form(), ["method": "cheque"])
+            expect(try await scene.dueBack() == [12_000], "\(saved.text)")
+            expect(try await scene.available() == 24)
+        }
+    }
+
+    @Test func oneRefundReturnsAnExcessAndACancelledSeat() async throws {
+        try await DinnerScene.run { scene in
+            let party = try await scene.add("Vera", scene.seat, Self.byInvoice + #", "quantity": 2"#)
+            let tooMuch = #"{"method": "transfer", "date": "2020-01-01", "amount": 30000, "allowExcess": true}"#
+            try await scene.must(.post, party.path + "/offline-payment", tooMuch)
+            try await scene.must(.post, party.path + "/refunds", #"{"ticketIds": ["\#(party.tickets[1])"]}"#)
+            expect(try await scene.dueBack() == [18_000])
+            try await scene.change(party.id, "refunds", #"{"amount": 18000, "date": "2020-01-02"}"#)
+            expect(try await scene.pageText(of: party).contains("Total $120.00"))
+        }
+    }
+
+    @Test func aRefundStaysDueAgainWhenItsDayIsCorrected() async throws {
+        try await DinnerScene.run { scene in
+            let party = try await scene.add("Vera", scene.seat, Self.byInvoice)
+            try await scene.receive(5_000, for: party)
+            try await scene.change(party.id, "refunds", #"{"amount": 5000, "date": "2020-01-02"}"#)
+            try await scene.receive(12_000, for: party)
+            try await scene.change(party.id, "correct", #"{"refunds": [{"amount": 5000, "date": "2020-01-03"}]}"#)
+            let payment = try await scene.get(scene.organization + "/offline-payments/" + party.id)
+            #expect(payment["refunds"].array?.map { $0["dueAgain"] } == [.bool(true)])
+        }
+    }
+
+    @Test func aFinalPaymentForTheRemainingSeatsStaysFinalWhenCorrected() async throws {
+        try await DinnerScene.run { scene in
+            let party = try await scene.add("Vera", scene.seat, Self.byInvoice + #", "quantity": 3"#)
+            try await scene.must(.post, party.path + "/refunds", #"{"ticketIds": ["\#(party.tickets[1])"]}"#)
+            try await scene.receive(2_001, for: party, isFinal: true)
+            for amount in [20_000, 19_001] {
+                try await scene.change(party.id, "correct", #"{"amount": \#(amount)}"#)
+                expect(try await scene.dueBack() + [scene.priceAndDue(party)[1]] == [0, 0])
+            }
+        }
+    }
+
+    @Test(arguments: [(true, "Total $120.00", 10_000), (false, "Total $70.00", 5_000)])
+    func aReturnOfAnEarlierLevelChangesNoPriceUntilStaffChoose(isDueAgain: Bool, total: String, due: Int) async throws {
+        try await DinnerScene.run { scene in
+            scene.base.server.backend.level = .invoices
+            let party = try await scene.add("Vera", scene.seat, Self.byInvoice)
+            for amount in [5_000, 2_000] { try await scene.receive(amount, for: party) }
+            try await scene.must(.post, scene.event + "/offline-sales/\(party.id)/return", #"{"date": "2020-01-02"}"#)
+            scene.base.server.backend.level = .newest
+            for sale in try await scene.items(scene.event + "/offline-sales") {
+                try await scene.change(sale["id"].string ?? "", "correct", #"{"reference": "17"}"#)
+            }
+            expect(try await scene.pageText(of: party).contains("Total $120.00"))
+            let choice = #"{"refunds": [{"amount": 5000, "date": "2020-01-02", "dueAgain": \#(isDueAgain)}]}"#
+            try await scene.change(party.id, "correct", choice)
+            expect(try await scene.pageText(of: party).contains(total))
+            expect(try await scene.priceAndDue(party)[1] == due)
+        }
+    }
+
+    @Test func theFormOfEarlierReleasesReturnsAndVoidsAPayment() async throws {
+        try await DinnerScene.run { scene in
+            let browser = try await scene.browser()
+            let secrets = try await browser.open("/organize/\(scene.id)/guests/new").form().fields
+            var form = Browser.WebForm(head: #"action="?send""#, body: "", on: "/organize/\(scene.id)/offline-sales")
+            form.fields = secrets
+            for (step, state) in [("return", "Refunded"), ("void", "Removed")] {
+                let party = try await scene.add("Hugh", scene.seat, DinnerScene.cheque)
+                expect(try await browser.send(form, ["sale": party.id, "step": step]).text.contains(state))
+            }
+        }
+    }
+
+    /// The two zones are 25 hours apart, so they never have the same day.
+    @Test func theFormsOfAnEventWithoutAZoneProposeTheOrganizationsDay() async throws {
+        try await DinnerScene.run { scene in
+            let (party, browser) = try await (scene.add("Vera", scene.seat, Self.byInvoice), scene.browser())
+            var days: [String] = []
+            for zone in ["Pacific/Pago_Pago", "Pacific/Kiritimati"] {
+                try await scene.must(.put, scene.organization + "/profile", #"{"timeZone": "\#(zone)"}"#)
+                let form = try await browser.open("/organize/\(scene.id)/sales/\(party.id)/payment").form()
+                days.append(try #require(form.fields["date"]))
+            }
+            #expect(days[0] < days[1])
+        }
+    }
 }
 
 extension DinnerScene {
+    /// Adds up a column of a default report by year.
+    fileprivate func years(of report: DefaultReport, _ column: String = "amount") async throws -> [Int: Int] {
+        let (id, query) = (try await get(organization)["id"].string ?? "", report.query.replacing("\n", with: " "))
+        let result = try await must(.post, "/v1/queries", #"{"query": "\#(query)", "organizationId": "\#(id)"}"#).json
+        let index = try #require(report.plan.columns.firstIndex { $0.name == column })
+        var sums: [Int: Int] = [:]
+        for row in (result["rows"].array ?? []).compactMap(\.array) {
+            let year = try #require(row[1].string.flatMap { Int($0.prefix(4)) })
+            sums[year, default: 0] += row[index].int ?? 0
+        }
+        return sums
+    }
+
+    fileprivate func pageText(of party: Party) async throws -> String {
+        try await browser().open("/organize/\(id)/sales/\(party.id)").text
+    }
+
     @discardableResult fileprivate func change(_ id: String, _ verb: String, _ body: String) async throws -> String {
         try await make(organization + "/offline-payments/\(id)/\(verb)", body)
     }

@@ -1,0 +1,80 @@
+internal import DomainCalendar
+internal import DomainCore
+internal import DomainPayments
+internal import DomainTickets
+internal import KVStore
+
+/// A movement that changes the income from tickets: a receipt or a bounce.
+struct OfflineIncome {
+    let date: CalendarDate
+    let paid: Money
+    /// As with a card, the refunds are shown beside what they have paid back.
+    let paidBack: Money
+}
+
+extension OfflinePayment {
+    fileprivate var income: [OfflineIncome] {
+        movements.filter { $0.kind != .refunded }.map { movement in
+            let paidBack = Money(movement.kind == .received ? refunded : 0, money.currency)
+            return OfflineIncome(date: movement.date, paid: Money(movement.amount, money.currency), paidBack: paidBack)
+        }
+    }
+}
+
+extension Sale {
+    /// Oldest first.
+    var offlineIncome: [OfflineIncome] { offlinePayments.flatMap(\.payment.income).sorted { $0.date < $1.date } }
+}
+
+/// A movement has only a day. It begins in the query's zone, so that it is in the same month in every zone.
+extension RowBuilder {
+    func refunds(
+        of payment: OfflinePayment,
+        id: some Identifier,
+        event: (id: EventID, name: String?),
+        in zone: NamedTimeZone
+    ) -> [[QueryValue]] {
+        payment.movements.filter { $0.kind == .refunded }.map { refund in
+            row { field in
+                switch field {
+                case .id: QueryValue(id: id)
+                case .at: .time(zone.startOfDay(refund.date))
+                case .eventId: QueryValue(id: event.id)
+                case .event: QueryValue(text: event.name)
+                case .currency: .text(payment.money.currency.code)
+                case .amount: .money(Money(-refund.amount, payment.money.currency))
+                case .status: .text(Refund.Status.succeeded.name)
+                default: .null
+                }
+            }
+        }
+    }
+
+    /// Returns the rows of the payments that arrived after their orders had lapsed.
+    func salesWithoutTickets(
+        _ sales: [OfflineSale],
+        events: [EventID: String],
+        in zone: NamedTimeZone
+    ) async throws -> [[QueryValue]] {
+        let orders = try await snapshot.reservations(withIDs: sales.map { (id: $0.order, holder: $0.holder) })
+        return zip(sales, orders).filter { $1?.tickets.isEmpty == true }.flatMap { sale, order in
+            sale.payment.income.map { income in
+                row { field in
+                    switch field {
+                    case .id: QueryValue(id: sale.id)
+                    case .at: .time(zone.startOfDay(income.date))
+                    case .eventId: QueryValue(id: sale.event)
+                    case .event: QueryValue(text: events[sale.event])
+                    case .currency: .text(sale.money.currency.code)
+                    case .paid: .money(income.paid)
+                    case .paidBack: .money(income.paidBack)
+                    case .price, .due: .money(.zero(sale.money.currency))
+                    case .status: .text(Ticket.Status.cancelled.name)
+                    case .holder: QueryValue(text: order?.statedName)
+                    default: .null
+                    }
+                }
+            }
+        }
+    }
+}
