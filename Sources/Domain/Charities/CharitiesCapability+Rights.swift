@@ -12,8 +12,10 @@ extension CharitiesCapability: RightsProvider {
             jobs: [StatementMailingStep.kind, YearEndStep.kind]
         ),
         Grant("setup-links", endsWith: [.block, .removal]),
-        Grant("receipt-mails", endsWith: [.hiding], jobs: [ReceiptMail.kind]),
+        Grant("receipt-mails", endsWith: [.hiding], jobs: [ReceiptMail.kind, InvoiceMail.kind]),
     ]
 
-    package static let unconditionalJobs: [JobKind] = [Rebooking.kind, DonorBookChanged.kind]
+    package static let unconditionalJobs: [JobKind] = [
+        Rebooking.kind, DonorBookChanged.kind, DonorSeparated.kind, InvoiceReview.kind,
+    ]
 }

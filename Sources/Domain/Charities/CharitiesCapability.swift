@@ -26,7 +26,7 @@ package enum CharitiesCapability: NotificationProvider {
         registry.add(
             receipts,
             jobHandlers: [
-                DonorBookChanged.handler, DonorSeparated.handler, InvoiceMail.handler(notifier),
+                DonorBookChanged.handler, DonorSeparated.handler, InvoiceMail.handler(notifier), InvoiceReview.handler,
                 ReceiptMail.handler(notifier, receipts, registry[DonorDirectory.self]),
                 Rebooking.handler(registry[OfflineGifts.self], services),
             ]

@@ -178,7 +178,7 @@ struct CommitmentPages: PageGroup {
             takesPayment: row.lines.contains(where: \.takesPayment),
             offersReceipt: found.person.email != nil && platform.guests.hasMail,
             takesAddress: found.person.promiser.isAddressChangeable,
-            asksPostmark: try await TaxTerms.asksPostmark(of: event.organizationID, platform),
+            asksPostmark: try await platform.receipts.asksPostmark(of: event.organizationID),
             opensTerms: TaxTerms.areStated(in: form),
             gifts: found.gifts.map { gift in
                 let kind = gift.reference.isOffline ? "Offline" : "Online"

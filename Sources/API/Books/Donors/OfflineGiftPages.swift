@@ -59,7 +59,7 @@ struct OfflineGiftPages: PageGroup {
             causes: visit.causeOptions(chosen: form.text("event")) + visit.cancelledOptions(chosen: form.text("event")),
             chosen: chosen.map { DonorCard($0.id, $0.details, visit) },
             hasMail: try await platform.organizerMessages.quota(of: visit.organization, for: visit.user).hasMail,
-            asksPostmark: try await TaxTerms.asksPostmark(of: visit.organization, platform),
+            asksPostmark: try await platform.receipts.asksPostmark(of: visit.organization),
             opensTerms: TaxTerms.areStated(in: form)
         )
         return .page("offline-gift-form", view, title: "Record a gift", form: form)
@@ -156,7 +156,7 @@ struct OfflineGiftPages: PageGroup {
             benefit: gift.terms.benefit,
             valueReceived: MoneyText.short(Money(gift.terms.valueReceived, gift.money.currency)),
             isDeductible: gift.terms.isDeductible,
-            asksPostmark: try await TaxTerms.asksPostmark(of: gift.organization, platform),
+            asksPostmark: try await platform.receipts.asksPostmark(of: gift.organization),
             importLink: gift.importID.map { "\(visit.root)/imports/\($0)" },
             payment: PaymentView(payment),
             isHistory: gift.isHistory,

@@ -2,7 +2,6 @@ internal import APIFrame
 internal import APIGiving
 internal import APIKit
 internal import APIPlatform
-internal import KVStore
 
 /// The members of the API and the fields of the partial `tax-terms-fields`, wherever staff record a gift.
 extension TaxTerms {
@@ -35,13 +34,6 @@ extension TaxTerms {
             form.refuse("valueReceived", "Value received", "Please enter what it is worth, or remove its description.")
         }
         return terms
-    }
-
-    /// Whether the forms of an organization ask for a postmark.
-    static func asksPostmark(of organization: OrganizationID, _ platform: Platform) async throws -> Bool {
-        let database = platform.services.database
-        guard database.level >= .postmarks else { return false }
-        return try await database.snapshot().receiptSettings(of: organization)?.country?.countsPostmark == true
     }
 
     /// Whether the fields must be shown unfolded.

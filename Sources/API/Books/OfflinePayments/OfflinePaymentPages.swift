@@ -37,6 +37,7 @@ struct OfflinePaymentPages: OrganizerPageGroup {
         let payment: PaymentView
         let purposes: [DonorsOption]
         let refunds: [PaymentForm.RefundFields]
+        let asksPostmark: Bool
     }
 
     private func show(_ kind: PaymentForm, _ call: PageCall) async throws -> PageReply {
@@ -49,7 +50,9 @@ struct OfflinePaymentPages: OrganizerPageGroup {
         let view = FormView(
             payment: PaymentView(found),
             purposes: kind == .correct ? try await purposes(of: found, chosen: form.text("purpose"), visit) : [],
-            refunds: kind.refundFields(of: found, in: form)
+            refunds: kind.refundFields(of: found, in: form),
+            asksPostmark: try await platform.receipts.asksPostmark(of: found.organization)
+                || found.payment.postmarkedOn != nil
         )
         return .page("offline-payment-" + kind.rawValue, view, title: kind.title, form: form)
     }

@@ -101,6 +101,11 @@ struct OfflinePaymentRoutes: RouteGroup {
         case .set(let text): new.reference = text
         case .remove: new.reference = .some(nil)
         }
+        switch body.removableChange("postmarkedOn", .date, "The day on which it was mailed, for its documents.") {
+        case .keep: break
+        case .set(let day): new.postmarkedOn = day
+        case .remove: new.postmarkedOn = .some(nil)
+        }
         new.donor = body.alternative("contactId", .id(DonorID.self), "The donor of a gift.")
         new.event = body.alternative("eventId", .id(EventID.self), "The cause. A sale is replaced by a new gift.")
         new.order = body.alternative(
@@ -157,6 +162,7 @@ struct OfflinePaymentRoutes: RouteGroup {
         .member("date", .date) { $0.payment.date },
         .choice("method", OfflinePayment.Method.allCases.map(\.name)) { $0.payment.method.name },
         .text("reference", .orAbsent) { $0.payment.reference },
+        .member("postmarkedOn", .date, .orAbsent) { $0.payment.postmarkedOn },
     ]
 
     private static let history: [ResponseSchema<RecordedPayment>.Member] = [

@@ -52,6 +52,7 @@ enum PaymentForm: String, CaseIterable, Sendable {
             form.put(payment.date.description, for: "date")
             form.put(payment.method.name, for: "method")
             form.suggest(payment.reference, for: "reference")
+            form.suggest(payment.postmarkedOn?.description, for: "postmarkedOn")
             form.put(found.order.map { "order-\($0.id)" } ?? "gift-\(found.event)", for: "purpose")
             form.put(OfflinePaymentRoutes.Status(of: payment).name, for: "status")
             form.suggest(payment.bouncedOn?.description, for: "bouncedOn")
@@ -98,6 +99,7 @@ enum PaymentForm: String, CaseIterable, Sendable {
         new.date = form.required("date", label("date"), .date)
         new.method = form.required("method", label("method"), .choice(OfflinePayment.Method.self))
         new.reference = .some(form.optional("reference", label("reference"), OfflineGiftSchemas.reference))
+        new.postmarkedOn = .some(form.optional("postmarkedOn", label("postmarkedOn"), .date))
         let purpose = form.text("purpose") ?? ""
         if purpose.hasPrefix("order-") { new.order = ReservationID(String(purpose.trimmingPrefix("order-"))) }
         if purpose.hasPrefix("gift-") { new.event = EventID(String(purpose.trimmingPrefix("gift-"))) }
@@ -148,6 +150,7 @@ enum PaymentForm: String, CaseIterable, Sendable {
         case (.refund, "date"): "Refunded on"
         case (.bounce, "date"), (_, "bouncedOn"): "Bounced on"
         case (_, "date"): "Received on"
+        case (_, "postmarkedOn"): "Postmark"
         case (_, "from"): "Paid from"
         case (_, "method"): "Payment method"
         default: CountText.capital(name)

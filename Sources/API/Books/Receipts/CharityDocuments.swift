@@ -54,7 +54,7 @@ extension CharitiesCapability: MailDocumentProvider {
             DonorsCapability.receiptDocument: { document, mail in
                 guard let organization = mail.text("organization").flatMap({ OrganizationID($0) }) else { return nil }
                 let found = try await receipts.receipt(ofOfflineGift: OfflineGiftID(document.id), of: organization)
-                try await receipts.markMailed(found)
+                try await receipts.markMailed(found, to: mail.text("proxy").flatMap { UserID($0) })
                 return try await attach([found], mail, id: document.id)
             },
             MailDocument.registered: { document, mail in

@@ -137,7 +137,7 @@ struct ReceiptPages: OrganizerPageGroup {
             rows: rows,
             more: call.next(page),
             hasCorrections: try await platform.services.database.snapshot().hasPendingCorrections(visit.id),
-            lacksNote: try await platform.receipts.settings(of: visit.id, for: call.user()).lacksInvoiceNote,
+            lacksNote: try await platform.receipts.lacksInvoiceNote(visit.id),
             hasSettings: visit.role == .owner && visit.identity != nil
         )
         return .page("ticket-invoices", view, title: "Ticket invoices: " + visit.name)

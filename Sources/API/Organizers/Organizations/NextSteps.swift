@@ -51,6 +51,14 @@ struct NextSteps: Sendable {
             at: "/document-corrections",
             if: try await hasCorrections
         )
+        if receipts?.lacksInvoiceNote == true, platform.services.database.level >= .invoiceDetails {
+            add(
+                "Add an invoice note",
+                "In your country, an invoice must say why it has no VAT.",
+                at: "/receipt-settings#invoiceNote",
+                if: try await snapshot.newestInvoice(of: identity.id) != nil
+            )
+        }
         let isRequiredMissing = !steps.isEmpty
 
         add(

@@ -37,8 +37,23 @@ struct BillingPages: PageGroup {
     @Sendable private func save(_ call: PageCall) async throws -> PageReply {
         let id: ReservationID = try call.id("reservation")
         let details = try call.read(Self.details)
+        let sale = try await platform.staffOrders.sale(id, for: call.user()).reservation
+        if try sale.isKeptByStaff || sale.holder != call.user() {
+            try await Self.requireNote(at: platform.events.event(sale.event).record, call, platform)
+        }
         try await call.repeating { try await platform.staffOrders.setBilling(details, of: id, by: call.user()) }
         return .redirect("/reservations/\(id)/invoice")
+    }
+
+    /// Keeps staff from issuing an incomplete invoice. A buyer cannot add the note, so theirs is replaced later.
+    static func requireNote(at event: Event, _ call: PageCall, _ platform: Platform) async throws {
+        guard try await platform.receipts.lacksInvoiceNote(event.organizationID) else { return }
+        var form = call.form
+        let text = tr(
+            "An invoice must say why it has no VAT. An owner must first enter the “Invoice note” in the receipt settings."
+        )
+        form.refuse("address", tr("Invoice"), text)
+        throw FormRejection(form: form)
     }
 
     /// Returns nil if all fields are empty.

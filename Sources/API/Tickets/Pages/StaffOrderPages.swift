@@ -24,6 +24,7 @@ struct StaffOrderPages: OrganizerPageGroup {
         let types: [SelectOption]
         let currency: String
         let offersLinks: Bool
+        let asksPostmark: Bool
         let added: String?
         let isMailDelayed: Bool
     }
@@ -48,6 +49,7 @@ struct StaffOrderPages: OrganizerPageGroup {
             types: types,
             currency: event.currency.code,
             offersLinks: platform.staffOrders.offersLinks,
+            asksPostmark: try await platform.receipts.asksPostmark(of: event.organizationID),
             added: call.request.isRead ? call.query["added"].flatMap { ReservationID($0) }?.description : nil,
             isMailDelayed: quota.delayedMails > 0 || quota.usedMails >= quota.mailsPerDay
         )
@@ -57,6 +59,9 @@ struct StaffOrderPages: OrganizerPageGroup {
     @Sendable private func add(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
         let draft = try call.read { Self.draft(&$0, event) }
+        if draft.billing != nil, call.form.text("payment") != "free" {
+            try await BillingPages.requireNote(at: event, call, platform)
+        }
         let key = try call.formKey(for: .addStaffOrder.with(event.id))
         return try await call.confirming("We are adding the guest") {
             let response = try await call.runIdempotent {
@@ -87,12 +92,14 @@ struct StaffOrderPages: OrganizerPageGroup {
     }
 
     private static func entry(_ form: inout Form, _ method: OfflineSale.Method, _ event: Event) -> OfflineSale.Entry {
-        OfflineSale.Entry(
+        var entry = OfflineSale.Entry(
             amount: form.amount("amount", "Amount", in: event.currency),
             method: method,
             date: form.required("date", "Received on", .date),
             reference: form.optional("reference", "Reference", .text(OfflineSale.Entry.referenceCharacters))
         )
+        entry.postmarkedOn = form.optional("postmarkedOn", "Postmark", .date)
+        return entry
     }
 
     // MARK: A later payment
@@ -105,6 +112,7 @@ struct StaffOrderPages: OrganizerPageGroup {
         let isUnpaid: Bool
         let issuesTickets: Bool
         let hasAddress: Bool
+        var asksPostmark = false
 
         init(_ order: Reservation) {
             who = order.holderName(in: [:])
@@ -131,7 +139,9 @@ struct StaffOrderPages: OrganizerPageGroup {
         if order.isLapsedOrder || order.isPricedOffline && order.outstanding == 0 {
             form.suggest("yes", for: "allowExcess")
         }
-        return .page("staff-order-payment", PaymentView(order), title: "Record a payment", form: form)
+        var view = PaymentView(order)
+        view.asksPostmark = try await platform.receipts.asksPostmark(of: event.organizationID)
+        return .page("staff-order-payment", view, title: "Record a payment", form: form)
     }
 
     @Sendable private func recordPayment(_ call: PageCall) async throws -> PageReply {

@@ -110,6 +110,7 @@ package struct StaffOrderRoutes: RouteGroup {
 
     private static let amount = IntegerRule(range: OfflineSale.Entry.amounts, unit: "minor units")
     private static let reference = TextRule.text(OfflineSale.Entry.referenceCharacters)
+    private static let aboutPostmark = "When it was mailed, for its receipt. Give it in the United States and Canada."
 
     @Sendable private static func draft(_ body: inout Body) -> StaffOrders.Draft {
         let type = body.required("ticketTypeId", .id(TicketTypeID.self))
@@ -122,12 +123,13 @@ package struct StaffOrderRoutes: RouteGroup {
         let amount = body.alternative("amount", amount, "What was paid offline. Defaults to the price.")
         let date = body.alternative("date", .date, "When it was paid offline.")
         let reference = body.alternative("reference", reference, "Such as the cheque's number.")
+        let postmark = body.alternative("postmarkedOn", .date, aboutPostmark)
         let payBy = body.alternative(
             "payBy",
             .time,
             "For an invoice or a link. Defaults to two weeks; for a link, to the event's start if sooner."
         )
-        let hasDetails = amount != nil || date != nil || reference != nil
+        let hasDetails = amount != nil || date != nil || reference != nil || postmark != nil
         body.check(
             method.offline != nil || !hasDetails,
             at: "payment",
@@ -145,7 +147,9 @@ package struct StaffOrderRoutes: RouteGroup {
         var settlement: StaffOrders.Draft.Settlement = method == .link ? .link(payBy: payBy) : .free
         if method == .invoice { settlement = .invoice(payBy: payBy) }
         if let offline = method.offline, let date {
-            settlement = .offline(.init(amount: amount, method: offline, date: date, reference: reference))
+            var entry = OfflineSale.Entry(amount: amount, method: offline, date: date, reference: reference)
+            entry.postmarkedOn = postmark
+            settlement = .offline(entry)
         }
         var draft = StaffOrders.Draft(item, name: name, email: email, settlement)
         let billing = SaleRoutes.billing(&body)
@@ -160,6 +164,7 @@ package struct StaffOrderRoutes: RouteGroup {
             date: body.required("date", .date),
             reference: body.optional("reference", reference, "Such as the cheque's number.")
         )
+        entry.postmarkedOn = body.alternative("postmarkedOn", .date, aboutPostmark)
         let about = "Settles an unpaid order at any amount. Its price becomes what was paid."
         entry.isFinal = body.optional("final", .rareFlag, or: false, about)
         let excess = "Accepts more than is due, also for a paid or expired order. Staff must return the excess."

@@ -12,6 +12,8 @@ struct DocumentHolder {
     /// Nil for a buyer of tickets, and for a deleted donor.
     var donor: Donor?
     var email: String?
+    /// The user who has that address, if they hold the document on the donor's behalf.
+    var proxy: UserID?
 }
 
 extension Snapshot {
@@ -58,8 +60,13 @@ extension Snapshot {
         var seen: Set<DonorID> = []
         let found = try await donors(receipt.heldBy, of: receipt.organization).compactMap(\.self)
             .filter { $0.name != nil && seen.insert($0.id).inserted }
-        if found.isEmpty { return [try await addressee(of: receipt)] }
-        return found.map { DocumentHolder(donor: $0, email: $0.details.email) }
+        var holders = found.map { DocumentHolder(donor: $0, email: $0.details.email) }
+        if let proxy = receipt.proxy, let email = try await disclose(.acting(proxy)).email,
+            !holders.contains(where: { $0.email == email })
+        {
+            holders.append(DocumentHolder(donor: try await holder(of: receipt), email: email, proxy: proxy))
+        }
+        return holders.isEmpty ? [try await addressee(of: receipt)] : holders
     }
 
     /// Returns whether an offline gift's receipt names somebody from whom its donor has been separated.
@@ -105,7 +112,7 @@ extension Snapshot {
         let yearStart = try await profile(of: id)?.taxYearStart ?? .january
         var seen: Set<DomainKey> = []
         for case (let gift, let donor?) in zip(gifts, try await donors(of: gifts.map { .offline($0) }, in: id)) {
-            let year = UInt64(yearStart.year(of: gift.terms.day(ofGiftReceivedOn: gift.date)))
+            let year = UInt64(yearStart.year(of: gift.payment.taxDay))
             keys += donor.records.map { ReceiptKeys.statements(ofDonor: $0.id.rawValue, of: id).appending(year) }
                 .filter { seen.insert($0).inserted }
         }

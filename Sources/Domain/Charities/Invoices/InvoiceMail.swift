@@ -43,7 +43,8 @@ struct InvoiceMail: Job {
                 ],
                 language: try await snapshot.language(ofUser: buyer.user),
                 isOptional: false,
-                cause: .account(UserID(id.rawValue), for: id)
+                cause: .account(UserID(id.rawValue), for: id),
+                tracking: DocumentNumber.invoice(job.number).tracking(in: id)
             )
             return try await notifier.notify([mail], run.group)
         }

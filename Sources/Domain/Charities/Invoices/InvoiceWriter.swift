@@ -4,13 +4,15 @@ package import DomainCore
 internal import DomainEvents
 internal import DomainNotifications
 package import DomainTickets
-internal import KVStore
+package import KVStore
 
 /// Brings a sale's invoice in line with the sale. It reads both in the transaction, so it may run any number of times.
 struct InvoiceWriter: Sendable {
     /// The differences that replace an invoice. Other billing details always do.
     enum Comparison {
         case amounts
+        /// Also a wrong date of supply, or the lack of a required note that the organization has entered since.
+        case amountsAndRequiredDetails
         case amountsAndIssuer
     }
 
@@ -45,13 +47,21 @@ struct InvoiceWriter: Sendable {
             hasDetails ? event.details.starts.map(day) ?? last?.suppliedOn ?? day(last?.issuedAt ?? now) : nil
         // After a bounced cheque, more may be due than the invoice says.
         if let last, last.cancelledAt == nil, last.total == total, sale.due.amount <= last.due,
-            last.billing.agrees(with: billing),
-            comparison == .amounts
-                || (last.issuer, last.bankDetails, last.note, last.suppliedOn) == (
-                    issuer, bankDetails, note, suppliedOn
-                )
+            last.billing.agrees(with: billing)
         {
-            return last
+            let isCurrent =
+                switch comparison {
+                case .amounts: true
+                // An invoice from below feature level 6 has neither detail, and stays as it was issued.
+                case .amountsAndRequiredDetails:
+                    !hasDetails || last.suppliedOn == nil
+                        || last.suppliedOn == suppliedOn && settings?.completes(last) != true
+                case .amountsAndIssuer:
+                    (last.issuer, last.bankDetails, last.note, last.suppliedOn) == (
+                        issuer, bankDetails, note, suppliedOn
+                    )
+                }
+            if isCurrent { return last }
         }
         var lines: [SaleInvoice.Line] = []
         for item in sale.items {
@@ -111,9 +121,7 @@ struct InvoiceWriter: Sendable {
     /// Two commits that read the same number insert the same key, so one of them runs again.
     private func lastNumber(_ txn: Transaction) async throws -> UInt64 {
         let id = event.organizationID
-        let page: Page<Stored<SaleInvoice>> =
-            try await txn.records(under: SaleInvoice.keys(of: id), PageRequest(limit: 1, after: nil))
-        let last = page.items.first?.record
+        let last = try await txn.newestInvoice(of: id)
         var since = last?.issuedAt
         if since == nil { since = try await txn.creationTime(of: id) }
         guard let since else { return 0 }
@@ -122,6 +130,12 @@ struct InvoiceWriter: Sendable {
 }
 
 extension ReceiptSettings {
+    /// Returns whether they have a required note that an invoice lacks.
+    fileprivate func completes(_ invoice: SaleInvoice) -> Bool {
+        guard let country, country.needsInvoiceNote, values[.invoiceNote] != nil else { return false }
+        return invoice.note == nil || invoice.note == country.businessTerms
+    }
+
     fileprivate func invoiceNote(for billing: BillingDetails) -> String? {
         let parts = [values[.invoiceNote], billing.company == nil ? nil : country?.businessTerms].compactMap(\.self)
         return parts.isEmpty ? nil : parts.joined(separator: "\n")
@@ -129,6 +143,10 @@ extension ReceiptSettings {
 }
 
 extension RecordView {
+    package func newestInvoice(of id: OrganizationID) async throws(TransactionError) -> SaleInvoice? {
+        try await records(SaleInvoice.self, under: SaleInvoice.keys(of: id), PageRequest(limit: 1)).items.first?.record
+    }
+
     package func latestInvoice(of sale: ReservationID, from organization: OrganizationID) async throws -> SaleInvoice? {
         let key = SaleInvoice.latestKey(of: sale, organization)
         guard let number = try await record(InvoiceReference.self, at: key)?.record.number else { return nil }

@@ -58,6 +58,7 @@ extension OfflinePayments {
             date: payment.date,
             reference: payment.reference
         )
+        entry.postmarkedOn = payment.postmarkedOn
         entry.isFinal = correction.isFinal ?? false
         return try await orders.addPayment(entry, to: order, newID: services.ids.mint(), by: user, in: txn).id.rawValue
     }
@@ -71,13 +72,14 @@ extension OfflinePayments {
     ) async throws -> UInt64 {
         var donor = (old.order?.company ?? old.order?.statedName).map { ContactDetails(name: $0) }
         donor?.isCompany = old.order?.company != nil
-        let entry = OfflineGiftEntry(
+        var entry = OfflineGiftEntry(
             amount: payment.money.amount,
             date: payment.date,
             method: payment.method,
             donor: correction.donor == nil ? donor : nil,
             reference: payment.reference
         )
+        entry.terms.postmarkedOn = payment.postmarkedOn
         let event = correction.event ?? old.event
         var draft = OfflineGifts.Draft(event: event, entry: entry, contact: correction.donor, sendsReceipt: false)
         // The guest's name must stay in a record that their erasure finds.

@@ -25,6 +25,7 @@ package enum PaymentChange: Sendable {
         package var date: CalendarDate?
         package var method: OfflinePayment.Method?
         package var reference: String??
+        package var postmarkedOn: CalendarDate??
         package var status: OfflinePayment.Status?
         /// Replaces all refunds.
         package var refunds: [Refund]?
@@ -70,6 +71,7 @@ package enum PaymentChange: Sendable {
             payment.money = Money(new.amount ?? payment.money.amount, payment.money.currency)
             (payment.date, payment.method) = (new.date ?? payment.date, new.method ?? payment.method)
             if let reference = new.reference { payment.reference = reference }
+            if let postmark = new.postmarkedOn { payment.postmarkedOn = postmark }
             payment.status = new.status ?? payment.status
             if let refunds = new.refunds {
                 var replaced = payment.refunds.filter { known in !refunds.contains { $0.describes(known) } }[...]

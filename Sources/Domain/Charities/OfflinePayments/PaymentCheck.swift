@@ -27,6 +27,9 @@ struct PaymentCheck {
         var errors = ValidationErrorCollector()
         if change.correction != nil { checkReceipt(&errors) }
         try errors.finish()
+        if new.postmarkedOn != old.payment.postmarkedOn {
+            try Postmark.check(new.postmarkedOn, receivedOn: new.date, at: level)
+        }
         checkRefunds(&errors)
         if let day = new.bouncedOn, day != old.payment.bouncedOn || day < new.date {
             let pointer = change.correction == nil ? "/date" : "/bouncedOn"

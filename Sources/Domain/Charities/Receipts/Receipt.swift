@@ -74,6 +74,8 @@ package struct Receipt: Record, Hashable {
     var isCorrected = false
     /// The donor records to whose addresses it went. Empty if it was delivered below feature level 6.
     var heldBy: [DonorID] = []
+    /// The user who got it on the donor's behalf, because the gift has paid their promise.
+    var proxy: UserID?
     /// The earlier documents that its donor still holds in its place, until it is delivered.
     var heldPredecessors: [ReceiptNumber] = []
     /// Whether its holders have been notified of its cancellation.
@@ -141,6 +143,7 @@ package struct Receipt: Record, Hashable {
         heldPredecessors = try reader.receiptNumbers(54)
         isRecalled = try reader.flag(ifPresent: 55) ?? false
         isLetter = try reader.flag(ifPresent: 56) ?? false
+        proxy = try reader.id(ifPresent: 57)
         guard number != nil, !lines.isEmpty else { throw RecordError("a receipt has no number or no lines") }
     }
 
@@ -175,6 +178,7 @@ package struct Receipt: Record, Hashable {
         writer.texts(54, heldPredecessors.map(\.description))
         writer.flag(55, isRecalled ? true : nil)
         writer.flag(56, isLetter ? true : nil)
+        writer.id(57, proxy)
     }
 }
 

@@ -130,7 +130,7 @@ struct ReceiptDrafter {
         if paidAt == nil, let transfer = reservation.sale {
             paidAt = try await snapshot.transfer(transfer, in: nil)?.version.instant
         }
-        let days = sale.offlinePayments.filter { !$0.isVoid }.map(\.date)
+        let days = sale.offlinePayments.filter { !$0.isVoid }.map(\.payment.taxDay)
         guard let date = paidAt.map(zone.date(at:)) ?? days.max() else { return withdrawal }
         let facts = sale.taxFacts(
             buyer: try await snapshot.buyerName(of: reservation),

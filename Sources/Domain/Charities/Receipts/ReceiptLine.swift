@@ -147,7 +147,7 @@ package struct StatementPeriod: Record, Hashable {
     var filter: ReceivedGiftFilter {
         var filter = ReceivedGiftFilter()
         filter.from = CalendarDate(daysSince1970: max(0, first.daysSince1970 - 1))
-        filter.to = CalendarDate(daysSince1970: last.daysSince1970 + TaxTerms.maxDaysInPost)
+        filter.to = CalendarDate(daysSince1970: last.daysSince1970 + Postmark.maxDaysInPost)
         return filter
     }
 

@@ -77,7 +77,9 @@ struct ReceiptMail: Job {
         var planned: [JobChanges] = []
         for holder in holders where mayMail {
             guard let address = holder.email else { continue }
-            if let donor = holder.donor, try await directory.isBounced(donor, snapshot) { continue }
+            if holder.proxy == nil, let donor = holder.donor, try await directory.isBounced(donor, snapshot) {
+                continue
+            }
             planned.append(try await mail(receipt, to: holder, at: address, notifier, snapshot, run.group))
         }
         let mails = planned
@@ -107,6 +109,7 @@ struct ReceiptMail: Job {
             } else {
                 try await snapshot.language(of: holder.donor, in: organization)
             }
+        let isListable = reason == .cancellation && group.database.level >= .documentCorrections
         let mail = AddressMail(
             to: address,
             notice: reason == .copy ? Notices.receiptCopy : Notices.receiptCancelled,
@@ -120,14 +123,15 @@ struct ReceiptMail: Job {
             language: language,
             isOptional: false,
             cause: cause,
-            tracking: holder.donor?.mailTracking
+            tracking: isListable
+                ? DocumentNumber.receipt(number).tracking(in: organization) : holder.donor?.mailTracking
         )
         let send = try await notifier.notify([mail], group)
         return { txn in
             try await send(txn)
             guard let valid = receipt.isValid ? number : replacement else { return }
             var writer = try await RegisterWriter(of: organization, in: txn)
-            try await writer.markDelivered(valid, by: nil, to: holder.donor?.mailRecord)
+            try await writer.markDelivered(valid, by: nil, to: holder.donor?.mailRecord, through: holder.proxy)
         }
     }
 }

@@ -81,8 +81,8 @@ extension Snapshot {
 
 extension Sale {
     fileprivate var installments: [ReceiptLine.Installment] {
-        offlinePayments.filter { !$0.isVoid }.sorted { $0.date < $1.date }
-            .map { .init(date: $0.date, amount: $0.money.amount, method: $0.method.name) }
+        offlinePayments.filter { !$0.isVoid }.map(\.payment).sorted { $0.taxDay < $1.taxDay }
+            .map { .init(date: $0.taxDay, amount: $0.money.amount, method: $0.method.name) }
     }
 }
 

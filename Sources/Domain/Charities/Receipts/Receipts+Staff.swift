@@ -200,6 +200,9 @@ extension Receipts {
             }
             txn.put(settings, at: ReceiptKeys.settings(of: id))
             try await services.recordActivity(.receiptSettingsChanged, by: user, for: id, in: txn)
+            if new.country?.needsInvoiceNote == true, !new.lacksInvoiceNote {
+                try await InvoiceReview.schedule(for: id, event: nil, in: txn)
+            }
             return settings
         }.value
     }

@@ -73,13 +73,27 @@ package struct Receipts: Sendable {
         return draft.lines.isEmpty ? draft : issued ?? draft
     }
 
+    /// Returns whether an organization's forms ask for the postmark of a payment.
+    package func asksPostmark(of id: OrganizationID) async throws -> Bool {
+        guard database.level >= .postmarks else { return false }
+        return try await database.snapshot().receiptSettings(of: id)?.country?.countsPostmark == true
+    }
+
+    /// Returns whether an organization has yet to enter the note that its country requires on invoices.
+    package func lacksInvoiceNote(_ id: OrganizationID) async throws -> Bool {
+        guard database.level >= .invoiceDetails else { return false }
+        return try await database.snapshot().receiptSettings(of: id)?.lacksInvoiceNote == true
+    }
+
     /// Notes that a receipt is attached to a mail.
-    package func markMailed(_ receipt: Receipt) async throws {
-        guard receipt.issuedAt != nil, receipt.isValid, !receipt.isMailed else { return }
+    ///
+    /// - Parameter proxy: The user who gets it on the donor's behalf.
+    package func markMailed(_ receipt: Receipt, to proxy: UserID?) async throws {
+        guard receipt.issuedAt != nil, receipt.isValid, !receipt.isMailed || proxy != nil else { return }
         let holder = try await database.snapshot().holder(of: receipt)?.mailRecord
         _ = try await database.transact { txn in
             var writer = try await RegisterWriter(of: receipt.organization, in: txn)
-            try await writer.markDelivered(receipt.issuedNumber, by: nil, to: holder)
+            try await writer.markDelivered(receipt.issuedNumber, by: nil, to: holder, through: proxy)
         }
     }
 

@@ -33,7 +33,7 @@ struct RegisterWriter {
         notifies: Bool = true
     ) async throws -> Receipt {
         var receipt = draft
-        (receipt.delivery, receipt.heldBy, receipt.heldPredecessors) = (nil, [], [])
+        (receipt.delivery, receipt.heldBy, receipt.proxy, receipt.heldPredecessors) = (nil, [], nil, [])
         receipt.isLetter = draft.kind == .statement && tracksHolders
         receipt.issuer = draft.issuer.storable(at: txn.level)
         // An older node would print the same document without it.
@@ -96,15 +96,19 @@ struct RegisterWriter {
     /// - Parameters:
     ///   - delivery: Nil for a mail of its own, outside a year end.
     ///   - holder: The record whose address it goes to. Nil for tickets.
+    ///   - proxy: The user who gets it on the donor's behalf.
     mutating func markDelivered(
         _ number: ReceiptNumber,
         by delivery: Receipt.Delivery?,
-        to holder: DonorID?
+        to holder: DonorID?,
+        through proxy: UserID? = nil
     ) async throws {
         guard let old = try await txn.receipt(number, of: organization) else { return }
         var receipt = old
         if let delivery { receipt.delivery = delivery } else { receipt.isMailed = true }
-        if tracksHolders, let holder, !old.heldBy.contains(holder) {
+        if tracksHolders, let proxy {
+            receipt.proxy = proxy
+        } else if tracksHolders, let holder, !old.heldBy.contains(holder) {
             receipt.heldBy = old.heldBy.suffix(Self.maxHoldings - 1) + [holder]
         }
         // A predecessor needs no letter of its own if this document cites it, and reaches all of its holders.
@@ -124,6 +128,14 @@ struct RegisterWriter {
         receipt.isRecalled = true
         try await save(receipt, replacing: old)
         unlist(old.issuedNumber)
+    }
+
+    /// Takes back ``markRecalled(_:)``, and lists the document for the post.
+    mutating func markUnreached(_ old: Receipt) async throws {
+        var receipt = old
+        receipt.isRecalled = false
+        try await save(receipt, replacing: old)
+        txn.list(.receipt(old.issuedNumber), of: organization, as: .toPost)
     }
 
     private var tracksHolders: Bool { txn.level >= .documentCorrections }

@@ -124,7 +124,7 @@ public struct JobHandler: Sendable {
         return handler
     }
 
-    /// Returns a commit handler that releases what waits for a job, in the commit that records its last failure.
+    /// Returns a commit handler that releases what waits for a job once that job is dead.
     ///
     /// - Parameter release: Returns the job as an operator may replay it.
     package func givingUp<J: Job>(

@@ -101,7 +101,7 @@ extension PartitionWorker {
         }
     }
 
-    /// Marks a job as dead without running any of its handler's code.
+    /// Marks a job as dead before any of its handler's code runs.
     func giveUp(_ job: StoredJob, _ reason: String) async {
         var record = job.record
         record.mayHaveHappened = record.mayHaveHappened || record.isClaimed
@@ -118,6 +118,18 @@ extension PartitionWorker {
             await workers.count { $0.dead += 1 }
         } catch {
             retryLater(job)
+        }
+        await releaseDependents(ofDead: job)
+    }
+
+    /// This has its own commit, so that a crash in it cannot repeat. If it fails, they wait for the job's replay.
+    private func releaseDependents(ofDead job: StoredJob) async {
+        guard let release = handlers[job.place.kind]?.giveUp else { return }
+        let (key, now) = (job.place.deadKey(at: job.home), services.now)
+        _ = try? await services.database.transact { txn in
+            guard var dead = try await txn.record(JobRecord.self, at: key)?.record else { return }
+            dead.content = try release(dead.content, now, txn)
+            txn.put(dead, at: key)
         }
     }
 }

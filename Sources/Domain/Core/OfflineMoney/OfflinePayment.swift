@@ -65,6 +65,8 @@ package struct OfflinePayment: Hashable, Sendable {
     package var money: Money
     /// The day on which it was received.
     package var date: CalendarDate
+    /// See ``Postmark``.
+    package var postmarkedOn: CalendarDate?
     package var method: Method
     package var reference: String?
     package var refunds: [OfflineRefund] = []
@@ -76,6 +78,9 @@ package struct OfflinePayment: Hashable, Sendable {
         self.method = method
         self.reference = reference
     }
+
+    /// The day that its documents have.
+    package var taxDay: CalendarDate { Postmark.taxDay(postmarkedOn, receivedOn: date) }
 
     package var isVoid: Bool { status != .received }
 
@@ -109,8 +114,8 @@ package struct OfflinePayment: Hashable, Sendable {
 
     /// Returns whether the two differ in more than their refunds.
     package func differsInReceipt(from other: OfflinePayment) -> Bool {
-        (money, date, method, reference, status) != (
-            other.money, other.date, other.method, other.reference, other.status
+        (money, date, postmarkedOn, method, reference, status) != (
+            other.money, other.date, other.postmarkedOn, other.method, other.reference, other.status
         )
     }
 

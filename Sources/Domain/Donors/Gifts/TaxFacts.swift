@@ -1,11 +1,6 @@
 package import DomainCore
 package import DomainDonations
 package import DomainTickets
-package import KVStore
-
-extension FeatureLevel {
-    package static let postmarks: FeatureLevel = 6
-}
 
 /// What tax documents may state about a payment besides its amount. Every way to pay yields them:
 ///
@@ -36,7 +31,6 @@ package struct TaxFacts: Hashable, Sendable {
 package struct TaxTerms: Record, Hashable {
     package static let plain = TaxTerms()
     package static let benefitCharacters = 200
-    package static let maxDaysInPost = 31
     static let unnamedBenefit = "Goods or services"
 
     /// The goods or services that the payer received in return, and their value in minor units.
@@ -44,7 +38,7 @@ package struct TaxTerms: Record, Hashable {
     package var valueReceived: Int64
     /// False if no part may be certified, as for a grant from a donor-advised fund.
     package var isDeductible: Bool
-    /// The day on which it was mailed. Documents have this day, and the books that of its arrival.
+    /// See `Postmark`.
     package var postmarkedOn: CalendarDate?
     package var unknownFields = UnknownFields()
 
@@ -55,23 +49,6 @@ package struct TaxTerms: Record, Hashable {
         self.benefit = benefit
         self.valueReceived = valueReceived
         self.isDeductible = isDeductible
-    }
-
-    /// Returns the day that counts for taxes. A postmark no longer does if a correction has moved the arrival away.
-    package func day(ofGiftReceivedOn arrival: CalendarDate) -> CalendarDate {
-        guard let postmarkedOn, postmarkedOn.year >= 1970 else { return arrival }
-        return (0...Self.maxDaysInPost).contains(arrival.daysSince1970 - postmarkedOn.daysSince1970)
-            ? postmarkedOn : arrival
-    }
-
-    /// - Throws: `invalid`, `upgrade-not-finished`.
-    func checkPostmark(receivedOn arrival: CalendarDate, at level: FeatureLevel) throws {
-        guard let postmarkedOn else { return }
-        guard level >= .postmarks else { throw DomainError.upgradeNotFinished }
-        guard day(ofGiftReceivedOn: arrival) == postmarkedOn else {
-            let rule = "must be the day of arrival, \(arrival), or one of the \(Self.maxDaysInPost) days before it"
-            throw DomainError.invalid("/postmarkedOn", "out-of-range", rule)
-        }
     }
 
     /// The value may exceed the amount: a lot can go for less than it is worth.
@@ -125,7 +102,7 @@ extension ReceivedGift {
 
     private func taxFacts(of known: TaxFacts.Payer) -> TaxFacts {
         let payer = stated.map { TaxFacts.Payer(name: $0.name, address: $0.address, isCompany: $0.company != nil) }
-        let day = terms.day(ofGiftReceivedOn: date)
+        let day = Postmark.taxDay(terms.postmarkedOn, receivedOn: date)
         return TaxFacts(payer: payer ?? known, terms: terms, declaration: declaration, paidOn: day)
     }
 }

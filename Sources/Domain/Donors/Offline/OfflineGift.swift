@@ -62,14 +62,14 @@ package struct OfflineGift: Record, Hashable {
 
     package var payment: OfflinePayment {
         var payment = OfflinePayment(money, on: date, by: method, reference: reference)
-        payment.refunds = refunds
+        (payment.refunds, payment.postmarkedOn) = (refunds, terms.postmarkedOn)
         if isVoid { payment.status = bouncedOn.map { .bounced(on: $0) } ?? .removed }
         return payment
     }
 
     mutating func setPayment(_ payment: OfflinePayment, at now: Instant) {
         (money, date, method, reference) = (payment.money, payment.date, payment.method, payment.reference)
-        (refunds, bouncedOn) = (payment.refunds, payment.bouncedOn)
+        (refunds, bouncedOn, terms.postmarkedOn) = (payment.refunds, payment.bouncedOn, payment.postmarkedOn)
         voidedAt = payment.isVoid ? voidedAt ?? now : nil
     }
 

@@ -60,7 +60,7 @@ package struct OfflineGifts: Sendable {
         let now = try await txn.now()
         try draft.entry.validate(at: now)
         if !draft.entry.terms.isPlain, txn.level < .taxFacts { throw DomainError.upgradeNotFinished }
-        try draft.entry.terms.checkPostmark(receivedOn: draft.entry.date, at: txn.level)
+        try Postmark.check(draft.entry.terms.postmarkedOn, receivedOn: draft.entry.date, at: txn.level)
         // Money may arrive after its event was closed or cancelled.
         let event = try await context.event(draft.event, of: organization, in: txn)
         let book = try await DonorBook(of: organization, in: txn, context)
@@ -114,7 +114,7 @@ package struct OfflineGifts: Sendable {
             let key = DonorKeys.gift(id, of: organization)
             guard let old = try await txn.record(OfflineGift.self, at: key)?.record else { throw DomainError.notFound }
             if old.terms == terms { return old }
-            try terms.checkPostmark(receivedOn: old.date, at: txn.level)
+            try Postmark.check(terms.postmarkedOn, receivedOn: old.date, at: txn.level)
             if old.isVoid { throw DomainError(.conflict, "not-paid", "A void gift cannot be changed.") }
             let book = try await DonorBook(of: organization, in: txn, context)
             let isMarked = old.isCorrected || txn.level >= .paymentMovements

@@ -38,13 +38,14 @@ struct OfflineReceiptJob: Job {
                 let donor = try await run.snapshot.donors(of: [.offline(receipt.gift)], in: job.organization)[0],
                 let address = try await job.address(for: donor, in: run.snapshot)
             else { return { _ in } }
-            let facts = [
+            var facts = [
                 NoticeArgument("amount", .money(receipt.gift.money)),
                 NoticeArgument("cause", .text(receipt.event.details.name)),
                 NoticeArgument("date", .text(receipt.gift.date.description)),
                 NoticeArgument("sender", .text(try await run.snapshot.senderName(of: job.organization))),
                 NoticeArgument("organization", .text(job.organization.description)),
             ]
+            if let user = job.recipient { facts.append(NoticeArgument("proxy", .text(user.description))) }
             let mail = AddressMail(
                 to: address,
                 notice: Notices.offlineGiftReceipt,

@@ -53,7 +53,7 @@ package struct MailTracking: Record, Hashable {
 package struct MailStatus: Record, Hashable {
     package let tracking: MailTracking
     let mail: DeliveryID
-    let notice: UInt64
+    package let notice: UInt64
     package internal(set) var fate = MailFate.queued
     package internal(set) var changedAt: Instant
     /// When the quota that delays it is renewed.

@@ -33,6 +33,8 @@ package struct OfflineSale: Record, Hashable {
         package var isFinal = false
         /// Whether it may be more than is due. Staff must then return the excess. Needs feature level 6.
         package var allowsExcess = false
+        /// Needs feature level 6.
+        package var postmarkedOn: CalendarDate?
 
         package init(amount: Int64?, method: Method, date: CalendarDate, reference: String?) {
             self.amount = amount
@@ -92,6 +94,7 @@ package struct OfflineSale: Record, Hashable {
         self.organization = organization
         let money = Money(amount, held.currency)
         payment = OfflinePayment(money, on: entry.date, by: entry.method.general, reference: entry.reference)
+        payment.postmarkedOn = entry.postmarkedOn
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
@@ -111,6 +114,7 @@ package struct OfflineSale: Record, Hashable {
         let bouncedOn = try reader.text(ifPresent: 14).flatMap { CalendarDate($0) }
         agreedPrice = try reader.signed(ifPresent: 15)
         isCorrected = try reader.flag(ifPresent: 16) ?? false
+        payment.postmarkedOn = try reader.text(ifPresent: 20).flatMap { CalendarDate($0) }
         if isVoid { payment.status = bouncedOn.map { .bounced(on: $0) } ?? .removed }
         if let returnedOn { payment.refunds = [.unclassified(money.amount, on: returnedOn)] }
     }
@@ -133,6 +137,7 @@ package struct OfflineSale: Record, Hashable {
         writer.text(14, payment.bouncedOn?.description)
         writer.signed(15, agreedPrice)
         writer.flag(16, isCorrected ? true : nil)
+        writer.text(20, payment.postmarkedOn?.description)
     }
 }
 

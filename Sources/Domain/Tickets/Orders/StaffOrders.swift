@@ -250,6 +250,7 @@ package struct StaffOrders: Sendable {
     }
 
     func save(_ sale: OfflineSale, replacing old: OfflineSale?, in txn: Transaction) async throws {
+        if old == nil { try Postmark.check(sale.payment.postmarkedOn, receivedOn: sale.date, at: txn.level) }
         try await txn.saveAndCount(sale, replacing: old)
         for observer in observers { try await observer.offlineSaleChanged(sale, from: old, in: txn) }
     }

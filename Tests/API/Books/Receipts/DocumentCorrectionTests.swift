@@ -142,7 +142,137 @@ import Testing
         return { try #require(try await world.post(world.uri + "/donors/\(grace)/separate", other).status < 300) }
     }
 
+    @Test func everyNoticeThatBouncesIsListedUntilItReachesANewAddress() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.choose(country: "US")
+            let (gift, grace) = try await world.recordCheque(200)
+            try await world.deliverYear()
+            try await world.refundCheque(gift)
+            #expect(try await world.listedNumbers() == [])
+            try await world.bounce("receipt-cancelled")
+            #expect(try await world.listedNumbers() == ["R-000001", "R-000002"])
+            try await world.sendCorrections()
+            #expect(try await world.listedNumbers() == ["R-000001", "R-000002"])
+            try await world.correct(grace, #"{"email": "hopper@example.org"}"#)
+            try await world.sendCorrections()
+            #expect(try await world.listedNumbers() == [])
+            #expect(try await world.attachedTexts("receipt-cancelled", to: "hopper").count == 4)
+        }
+    }
+
+    @Test func thePromiserWhoGotAnotherPayersReceiptGetsItsCorrectionsUntilErased() async throws {
+        try await PaymentScene.run(in: "US") { scene in
+            let (world, zelda) = (scene.world, try await scene.world.client.user("zelda"))
+            let seat = try await scene.hold(.init(claim: .person, amount: 100), as: zelda)
+            try await scene.post("/v1/reservations/\(seat)/payment", #"{"source": \#(PaymentScene.card)}"#, as: zelda)
+            try await scene.post(scene.event + "/paddles", #"{"perGuest": true}"#)
+            try await scene.post(scene.event + "/commitments", #"{"paddle": 102, "amount": 5000}"#)
+            let cheque =
+                #"{"promiserId": "\#(seat)", "name": "Acme Ltd", "sendReceipt": true, \#(PaymentScene.cheque)}"#
+            try await scene.post(scene.event + "/commitment-payments", cheque)
+            try await world.runJobs()
+            let gift = try #require(
+                try await world.get(world.uri + "/gifts?source=offline").json["items"][0]["id"].string
+            )
+            let uri = world.uri + "/offline-payments/\(gift)/correct"
+            for amount in [40, 30] {
+                try await scene.post(uri, #"{"amount": \#(amount)00}"#)
+                try #require(try await world.attachedTexts("receipt-cancelled", to: "zelda").last)
+                    .expect(has: "Acme Ltd", "\(amount).00", lacks: "Cancelled on")
+                #expect(try await world.corrections() == [])
+            }
+            #expect(try await world.client.send(.delete, "/v1/users/\(zelda.id)").status < 300)
+            try await scene.post(uri, #"{"amount": 2000}"#)
+            #expect(try await world.corrections() == ["Acme Ltd to-post"])
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func anImportThatIsUndoneAndRepeatedAfterTheYearEndCertifiesItsGiftOnce(isFromLevel5: Bool) async throws {
+        try await CharityWorld.runWithRegister { world in
+            if isFromLevel5 { world.server.backend.level = 5 }
+            try await world.choose(country: "US")
+            let first = try await world.importAndDeliver()
+            let documents = try await world.register()
+            #expect(documents == ["R-000001 valid 30000", "R-000002 valid 30000"])
+            if isFromLevel5 { try await world.upgrade() }
+            #expect(try await world.post(first + "/undo", "").status < 300)
+            try await world.runJobs()
+            #expect(try await world.get(first).json["keptCount"].int == 1)
+            _ = try await world.importAndDeliver()
+            #expect(try await world.register() == documents)
+            #expect(try await world.mails("yearly-statement", to: "ben").count == 1)
+            #expect(try await world.corrections() == [])
+        }
+    }
+
     // MARK: Sales
+
+    @Test func aChequeForTicketsIsCertifiedForTheDayOfItsPostmark() async throws {
+        try await PaymentScene.run(in: "US") { scene in
+            let (world, order) = (scene.world, try await scene.order(Self.table, Self.byInvoice))
+            let (browser, id) = (try await world.browser(world.owner), order.trimmingPrefix("/v1/reservations/"))
+            let page = try await browser.open("/organize/\(scene.id)/sales/\(id)/payment")
+            var fields = ["method": "cheque", "date": "2026-01-04", "postmarkedOn": "2026-01-05"]
+            let refused = try await browser.send(page.form(), fields)
+            refused.text.expect(has: "31 days before")
+            fields["postmarkedOn"] = "2025-12-30"
+            _ = try await browser.send(refused.form(), fields)
+            try await world.get(order + "/receipt").pdfText.expect(has: "30 December 2025")
+            let path = "/organizations/\(world.organization)/offline-payments/\(id)/correct"
+            let effect = try await browser.send(browser.open(path).form(), ["postmarkedOn": "2025-12-29"])
+            _ = try await browser.send(effect.form(), ["step": "confirm"])
+            try #require(try await world.attachedTexts("receipt-cancelled", to: "vera").last).expect(
+                has: "29 December 2025"
+            )
+            let gift = try await scene.post("/v1" + path, #"{"eventId": "\#(scene.id)"}"#)
+            #expect(gift["postmarkedOn"].string == "2025-12-29" && gift["date"].string == "2026-01-04")
+        }
+    }
+
+    @Test func aMovedEventReplacesTheInvoicesThatStateItsDay() async throws {
+        try await PaymentScene.run(in: "US") { scene in
+            let world = scene.world
+            world.server.backend.level = 5
+            try await scene.order(Self.table, Self.byInvoice)
+            try await world.upgrade()
+            try await scene.order(Self.table, Self.byInvoice)
+            for day in ["2090-06-09", "2090-06-10"] {
+                try await world.edit(scene.event, #"{"startsAt": "\#(day)T18:00:00Z"}"#)
+                try await world.runJobs(after: .seconds(60))
+            }
+            #expect(try await world.invoices("status") == ["valid", "replaced", "valid"])
+            #expect(try await world.invoices("suppliedOn") == ["2090-06-10", "2090-05-06", nil])
+            #expect(try await world.attachedTexts("invoice-cancelled", to: "vera").count == 2)
+            try await world.bounce("invoice-cancelled")
+            #expect(try await world.listedNumbers() == ["INV-000002"])
+        }
+    }
+
+    @Test func aMissingNoteStopsStaffAndIsAddedToABuyersInvoiceLater() async throws {
+        try await PaymentScene.run(in: "FR") { scene in
+            let world = scene.world
+            try await scene.buy(.init(claim: .company, amount: 80_00), PaymentScene.wallet, as: scene.user)
+            let browser = try await world.browser(world.owner)
+            for (path, fields) in [
+                ("/reservations/\(scene.seat)/invoice", ["address": "Ulm"]),
+                ("/organize/\(scene.id)/guests/new", ["name": "Vera", "payment": "invoice", "address": "Ulm"]),
+            ] {
+                try await browser.send(browser.open(path).form(), fields).text.expect(has: "must say why it has no VAT")
+            }
+            #expect(try await world.invoices("status", after: .seconds(1)) == ["valid"])
+            try await browser.open("/dashboards/\(world.organization)").text.expect(
+                has: "Add an invoice note"
+            )
+            for note in ["Sans TVA", "TVA non applicable"] {
+                let settings =
+                    #"{"country": "FR", "signatory": "A", "purpose": "B", "category": "C", "invoiceNote": "\#(note)"}"#
+                try await scene.put(world.uri + "/receipt-settings", settings)
+                #expect(try await world.invoices("status") == ["valid", "replaced"])
+            }
+            try #require(try await world.attachedTexts("invoice-cancelled", to: "berta").last).expect(has: "Sans TVA")
+        }
+    }
 
     @Test(arguments: [false, true]) func theHolderOfACancelledInvoiceIsNotified(hasEmail: Bool) async throws {
         try await PaymentScene.run(in: "US") { scene in
@@ -281,6 +411,24 @@ import Testing
 extension CharityWorld {
     fileprivate func deliverYear() async throws {
         for task in ["issue", "confirm-post"] { _ = try await yearEnd(task) }
+    }
+
+    /// Returns the import's path.
+    fileprivate func importAndDeliver() async throws -> String {
+        let file = "name,email,amount,date\nBen Birch,ben@example.org,300,2025-03-01\n"
+        let path = "/v1/imports/" + (try await create(uri + "/imports?eventId=\(event)", file))
+        try await runJobs()
+        try await edit(path, #"{"certifiedElsewhere": false}"#)
+        try await runJobs()
+        try #require(try await post(path + "/confirm", "").status < 300)
+        try await deliverYear()
+        return path
+    }
+
+    /// Returns a member of each invoice, newest first.
+    fileprivate func invoices(_ member: String, after delay: Duration = .seconds(601)) async throws -> [String?]? {
+        try await runJobs(after: delay)
+        return try await get(uri + "/ticket-invoices").json["items"].array?.map { $0[member].string }
     }
 
     fileprivate func refundCheque(_ gift: String) async throws {

@@ -128,14 +128,19 @@ import Testing
         }
     }
 
-    @Test func aDeadJobReleasesItsMailsAndItsReplaySendsNoneAgain() async throws {
+    @Test(arguments: [false, true])
+    func aDeadJobReleasesItsMailsAndItsReplaySendsNoneAgain(hasCrashed: Bool) async throws {
         try await CharityWorld.runWithRegister { world in
             try await Self.give(0..<1, world)
             try await Self.commit(Self.jobs("donation-settled", world), world)
             let platform = world.server.platform
             let worker = PartitionWorker(Home.all, platform.work.workers, isTakingOver: false)
             while let job = try await Self.jobs("gifts-received", world).first {
-                try #require(await worker.postpone(job, "injected", platform.services.now))
+                if hasCrashed {
+                    await worker.giveUp(job, Jobs.endedNodes)
+                } else {
+                    try #require(await worker.postpone(job, "injected", platform.services.now))
+                }
                 world.server.backend.advance(by: .seconds(1))
             }
             expect(try await world.attachedTexts("donation-receipt", to: "donor0").count == 1)

@@ -112,6 +112,22 @@ struct CharityWorld {
 
     var sentMails: [MailPart] { outside.mails.map { MailPart($0.message[...]) } }
 
+    /// Returns every mail of a notice as undeliverable.
+    func bounce(_ notice: String) async throws {
+        try await runJobs()
+        for mail in outside.mails.map({ String(decoding: $0.message, as: UTF8.self) })
+        where mail.contains("Gala-Notice: \(notice)") {
+            let report = [
+                "Content-Type: multipart/report; boundary=report", "", "--report",
+                "Content-Type: message/delivery-status", "", "Action: failed", "Status: 5.1.1", "", "--report",
+                "Content-Type: message/rfc822", "", mail, "--report--",
+            ]
+            try #require(
+                try await server.platform.notifications.bounces.take(Array(report.joined(separator: "\r\n").utf8))
+            )
+        }
+    }
+
     var webhookRequests: Int { outside.postCount }
 
     /// Runs the jobs, and returns the mails of one template.

@@ -1,0 +1,75 @@
+package import DomainCore
+package import DomainEvents
+internal import DomainTickets
+package import KVStore
+
+/// Replaces the invoices whose event has moved to another day, or which lack a required note, a page at a time.
+struct InvoiceReview: Job {
+    static let kind = JobKind(161, "invoice-review")
+    /// A typing mistake that is corrected within this time reaches no buyer.
+    private static let delay = Duration.seconds(600)
+    private static let pageSize = 25
+
+    let organization: OrganizationID
+    /// Nil for all events.
+    let event: EventID?
+    /// Unique.
+    let revision: UInt64
+    let cursor: [UInt8]?
+    var subject: UInt64 { organization.rawValue }
+    var unknownFields = UnknownFields()
+
+    static func schedule(for id: OrganizationID, event: EventID?, in txn: Transaction) async throws(TransactionError) {
+        guard txn.level >= .invoiceDetails, try await txn.newestInvoice(of: id) != nil else { return }
+        let job = Self(organization: id, event: event, revision: try await txn.startTimestamp().rawValue, cursor: nil)
+        try await txn.schedule(job, at: Home(of: id), due: txn.now().advanced(by: delay))
+    }
+
+    static let handler = JobHandler.commit(Self.self) { job, run in
+        let (snapshot, id) = (run.snapshot.remembering(), job.organization)
+        let request = PageRequest(limit: pageSize, after: job.cursor)
+        let page = try await snapshot.records(SaleInvoice.self, under: SaleInvoice.keys(of: id), request).map(\.record)
+        var found: [InvoiceWriter] = []
+        for invoice in page.items where invoice.cancelledAt == nil && (job.event == nil || invoice.event == job.event) {
+            // An erased buyer has no billing details, and gets no new invoice.
+            guard let sale = try await snapshot.findReservation(invoice.reservation), sale.billing != nil else {
+                continue
+            }
+            found.append(try await InvoiceWriter(for: sale, snapshot))
+        }
+        let (writers, revision) = (found, try await run.mint(1)[0])
+        return { txn in
+            for writer in writers { _ = try await writer.update(.amountsAndRequiredDetails, in: txn) }
+            guard let cursor = page.next else { return }
+            let next = Self(organization: id, event: job.event, revision: revision, cursor: cursor)
+            try txn.schedule(next, at: run.home, due: run.now)
+        }
+    }
+}
+
+extension InvoiceReview {
+    init(from reader: inout RecordReader) throws(RecordError) {
+        organization = try reader.id(1)
+        event = try reader.id(ifPresent: 2)
+        revision = try reader.number(3)
+        cursor = try reader.bytes(ifPresent: 4)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.id(1, organization)
+        writer.id(2, event)
+        writer.number(3, revision)
+        writer.bytes(4, cursor)
+    }
+}
+
+extension CharitiesCapability: EventObserver {
+    /// An invoice keeps the event's name, and follows a cancellation through its sale.
+    package static func eventChanged(_ event: Event, previousStatus: Event.Status, at now: Instant, in txn: Transaction)
+    {}
+
+    package static func eventMoved(_ event: Event, at now: Instant, in txn: Transaction) async throws(TransactionError)
+    {
+        try await InvoiceReview.schedule(for: event.organizationID, event: event.id, in: txn)
+    }
+}

@@ -1,0 +1,30 @@
+package import KVStore
+
+extension FeatureLevel {
+    package static let postmarks: FeatureLevel = 6
+}
+
+/// The rules for the day on which a payment was mailed. Documents have that day, and the books that of its arrival.
+package enum Postmark {
+    package static let maxDaysInPost = 31
+
+    /// Returns the day that counts for taxes. A postmark no longer does if a correction has moved the arrival away.
+    package static func taxDay(_ postmark: CalendarDate?, receivedOn arrival: CalendarDate) -> CalendarDate {
+        guard let postmark, postmark.year >= 1970 else { return arrival }
+        return (0...maxDaysInPost).contains(arrival.daysSince1970 - postmark.daysSince1970) ? postmark : arrival
+    }
+
+    /// - Throws: `invalid`, `upgrade-not-finished`.
+    package static func check(
+        _ postmark: CalendarDate?,
+        receivedOn arrival: CalendarDate,
+        at level: FeatureLevel
+    ) throws {
+        guard let postmark else { return }
+        guard level >= .postmarks else { throw DomainError.upgradeNotFinished }
+        guard taxDay(postmark, receivedOn: arrival) == postmark else {
+            let rule = "must be the day of arrival, \(arrival), or one of the \(maxDaysInPost) days before it"
+            throw DomainError.invalid("/postmarkedOn", "out-of-range", rule)
+        }
+    }
+}
