@@ -41,6 +41,23 @@ import Testing
         )
     }
 
+    @Test(arguments: ["incidents", "operator-login", "staff-logins", "metrics"])
+    func adviceOnNewSettingsDoesNotFailAStrictRun(check: String) async throws {
+        let node = try ScriptedNode { request in
+            switch request {
+            case "GET /v1/cluster": (200, #"{"cluster": "c", "answeredBy": "1", "partitions": [], "nodes": []}"#)
+            case "GET /v1/cluster/diagnostics": Self.notFound
+            case "GET /v1/cluster/checks":
+                (200, #"{"checks": [{"name": "\#(check)", "status": "warning", "detail": "set it"}]}"#)
+            default: (200, "")
+            }
+        }
+        defer { node.end() }
+        let doctor = try Doctor.parse(["--strict", "--endpoint", node.endpoint, "--token", "t", "--timeout", "600"])
+        guard check == "metrics" else { return try await doctor.run() }
+        await #expect(throws: Failure.self) { try await doctor.run() }
+    }
+
     @Test func aNodeOfAnEarlierReleaseDoesNotFail() async throws {
         #expect(try await findings(diagnostics: Self.notFound) == ["warn node 2: its certificates"])
     }

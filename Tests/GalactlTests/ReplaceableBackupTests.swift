@@ -105,6 +105,14 @@ import Testing
         expect(fixture.cluster.state.withLock { $0.damage.isEmpty })
     }
 
+    @Test func aDrillThatCannotReportStillReadsTheBackup() async throws {
+        let drill = try BackupDrill.parse([
+            root.path(of: "lost-backup"), "--report", "--token-file", root.path(of: "no-token"),
+        ])
+        let failure = await #expect(throws: Failure.self) { try await drill.run() }
+        #expect(failure?.description.contains("lost-backup") == true)
+    }
+
     @Test func aReportedDrillTakesTheClustersOwnHistory() async throws {
         try await settle(fixture.follower())
         let other = FollowedModel()

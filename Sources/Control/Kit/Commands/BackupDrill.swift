@@ -37,7 +37,13 @@ struct BackupDrill: AsyncParsableCommand {
 
     func run() async throws {
         guard report else { return try await drill(point, of: nil) }
-        let status = try await withClient { try await $0.status() }
+        let status: BackupStatus
+        do { status = try await withClient { try await $0.status() } } catch {
+            // The result matters most while the cluster is down.
+            printError("The result will not be reported to the cluster: \(error)")
+            try await drill(point, of: nil)
+            throw error
+        }
         var own = point
         own.history = ownHistory(status) ?? point.history
         if let named = point.history, named != own.history {

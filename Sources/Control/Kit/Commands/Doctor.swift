@@ -24,6 +24,7 @@ struct Doctor: AsyncParsableCommand {
         var isWarning = false
 
         var mark: String { isWarning ? "warn" : isGood ? "ok" : "!!" }
+        var isAdvice: Bool { Doctor.advisoryChecks.contains { text.hasPrefix($0 + ": ") } }
     }
 
     private struct SetupChecks: Decodable {
@@ -36,7 +37,10 @@ struct Doctor: AsyncParsableCommand {
         let checks: [Check]
     }
 
-    @Flag(help: "Also exit with 1 if there is a warning.")
+    /// These advise settings that earlier releases lacked. An upgrade must not fail a monitor that runs `--strict`.
+    private static let advisoryChecks = ["incidents", "operator-login", "staff-logins"]
+
+    @Flag(help: "Also exit with 1 if there is a warning, other than incidents, operator-login and staff-logins.")
     var strict = false
 
     @OptionGroup var connection: ConnectionOptions
@@ -79,7 +83,7 @@ struct Doctor: AsyncParsableCommand {
                 Table(["", "WHERE", "WHAT"], findings.map { [$0.mark, $0.subject, $0.text] }).text
             )
         }
-        let bad = findings.filter { !$0.isGood || strict && $0.isWarning }
+        let bad = findings.filter { !$0.isGood || strict && $0.isWarning && !$0.isAdvice }
         if !bad.isEmpty { throw Failure.failed("\(bad.count) of \(findings.count) checks failed") }
     }
 
