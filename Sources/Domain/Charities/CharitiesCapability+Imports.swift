@@ -73,10 +73,11 @@ extension CharitiesCapability: MoneyProvider {
         _ codes: (ReservationID) -> [MoneyItem.Code],
         _ snapshot: Snapshot
     ) async throws -> [MoneyItem] {
-        let cancelled = try await snapshot.reservations(
-            anyHolder: invoices.filter { $0.cancelledAt != nil }.map(\.reservation)
+        // A job cancels the invoice some time after its order.
+        let found = try await snapshot.reservations(
+            anyHolder: invoices.filter { $0.cancelledAt != nil || $0.due > 0 }.map(\.reservation)
         )
-        let orders = Dictionary(uniqueKeysWithValues: cancelled.map { ($0.id, $0) })
+        let orders = Dictionary(uniqueKeysWithValues: found.map { ($0.id, $0) })
         return invoices.map { invoice in
             let order = orders[invoice.reservation]
             return MoneyItem(

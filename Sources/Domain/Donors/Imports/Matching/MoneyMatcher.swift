@@ -75,7 +75,8 @@ final class MoneyMatcher {
 
     // MARK: Gifts outside the donors' lists
 
-    /// Adds void gifts, gifts without a donor, and any gift for a line without a name.
+    /// Adds void gifts, gifts without a donor, and any gift for a line without a name. A bank may know a donor under
+    /// another name, so its unknown payers also get the transfers that staff have recorded.
     ///
     /// - Returns: For each line, other donors' gifts of its amount.
     private func addScannedGifts(
@@ -89,10 +90,12 @@ final class MoneyMatcher {
         let byAmount = Dictionary(grouping: gifts, by: \.money.amount)
             .mapValues { Dictionary(grouping: $0, by: \.date.daysSince1970) }
         var unrelated = [[MoneyMatch]](repeating: [], count: lines.count)
+        let isStatement = upload.isStatement
         for (index, line) in lines.enumerated() {
             guard let byDay = byAmount[line.entry.amount] else { continue }
             let days = (0...Self.maxDays).flatMap { $0 == 0 ? [line.day] : [line.day - $0, line.day + $0] }
             let isNameless = line.entry.donor == nil && all[index].donors.isEmpty
+            let isUnknownPayer = isStatement && all[index].donors.isEmpty
             for gift in days.lazy.flatMap({ byDay[$0] ?? [] }).prefix(Self.maxScannedMatches) {
                 guard var match = match(line, .init(gift)), !all[index].recorded.contains(where: { $0.id == match.id })
                 else { continue }
@@ -100,7 +103,8 @@ final class MoneyMatcher {
                 let isOwn = all[index].donors.contains { $0.id == owner }
                 if match.basis == .name { match.basis = isNameless && owner == nil ? .anonymity : .amount }
                 if isOwn, gift.payment.bouncedOn != nil { match.basis = .total }
-                if isOwn || match.isSettled || (isNameless || owner == nil) && !gift.isVoid {
+                let mayBeRenamed = isUnknownPayer && gift.method == .transfer && gift.importID == nil
+                if isOwn || match.isSettled || (isNameless || owner == nil || mayBeRenamed) && !gift.isVoid {
                     all[index].recorded.append(match)
                 } else {
                     unrelated[index].append(match)
