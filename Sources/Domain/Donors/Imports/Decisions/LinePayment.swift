@@ -74,8 +74,9 @@ struct LinePayment {
 
     /// Returns the user's own donor record, which their erasure finds.
     private func record(of user: UserID?, named name: String, in book: DonorBook) async throws -> DonorID? {
-        guard let user, let id = try await book.reader.record(of: user, named: name) else { return nil }
-        book.txn.requireNotErased(user)
+        guard let user, try await !book.txn.isErased(user),
+            let id = try await book.reader.record(of: user, named: name)
+        else { return nil }
         try await book.enroll([id])
         return id
     }
