@@ -81,7 +81,9 @@ extension Snapshot {
 }
 
 extension GiftAidDeclaration {
-    /// Returns false if it reaches a gift only through a merge with a record that names another person, such as a spouse.
+    /// Returns false if it reaches a gift only through a merge with a record that names a couple or a relative.
+    ///
+    /// A different last name may be an earlier one, so the merge then stands as staff's word that they are one person.
     func isByGiver(of gift: ReceivedGift, from merged: Donor?) -> Bool {
         guard let records = merged?.records, records.count > 1, id != gift.declarationID else { return true }
         let givers = records.filter { $0.id == gift.offline?.contact || gift.payer != nil && $0.user == gift.payer }
@@ -92,7 +94,10 @@ extension GiftAidDeclaration {
             + records.filter { $0.id == donor }.map { PersonName($0.details.name) }
         // The guests of one mailbox share a user, and differ only by name.
         if givers.count > 1, let guest = gift.guestName { return names.contains(where: PersonName(guest).mayBe) }
-        return givers[0].id == donor || names.contains(where: PersonName(givers[0].details.name).mayBe)
+        let giver = PersonName(givers[0].details.name)
+        if givers[0].id == donor || names.contains(where: giver.mayBe) { return true }
+        let family = Set(giver.last.searchWords)
+        return giver.kind == .person && names.allSatisfy { family.isDisjoint(with: $0.last.searchWords) }
     }
 }
 

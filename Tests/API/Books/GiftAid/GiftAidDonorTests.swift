@@ -25,6 +25,15 @@ import Testing
         }
     }
 
+    @Test func aGiftUnderAnEarlierNameIsClaimedAfterAMerge() async throws {
+        try await GiftAidScene.run { scene, _ in
+            let ann = try await scene.cheque(100, from: #"{"name": "Ann Lee-Roy"}"#).donor
+            try await scene.declare(ann, "Ann")
+            try await scene.regroup("merge", ann, scene.cheque(700, from: #"{"name": "Nancy Hale"}"#).donor)
+            expect(try await scene.claim().sorted() == ["Ann 100", "Ann 700"])
+        }
+    }
+
     @Test func aClaimBelowItsAdjustmentsIsRepaid() async throws {
         try await GiftAidScene.run { scene, world in
             let (gift, grace) = try await scene.cheque(120_00)
