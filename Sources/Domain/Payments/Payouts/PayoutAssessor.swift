@@ -55,10 +55,12 @@ struct PayoutAssessor: Sendable {
 
     /// Any manager can name an account in a request, but only an owner can save one.
     func otherBankAccount(of payout: Payout, _ event: Event) async throws(TransactionError) -> PayoutRisk? {
-        guard let id = event.namedOrganization,
-            let saved = try await snapshot.record(SavedBankAccount.self, at: SavedBankAccount.key(id))?.record,
-            !saved.matches(payout.bankAccount)
-        else { return nil }
+        guard let id = event.namedOrganization else { return nil }
+        guard let saved = try await snapshot.record(SavedBankAccount.self, at: SavedBankAccount.key(id))?.record else {
+            let detail = "The organization has no saved bank account. Ask an owner to save this one in its profile."
+            return isStrict ? PayoutRisk(.otherBankAccount, extent: 1, detail) : nil
+        }
+        guard !saved.matches(payout.bankAccount) else { return nil }
         let detail = "The bank account is not the one that the organization's owners have saved."
         return PayoutRisk(.otherBankAccount, extent: saved.savedAt.milliseconds, detail)
     }

@@ -36,8 +36,8 @@ import Testing
         payout-approved admin | POST /payouts/{second}/approve | /console/payouts/{second} step=approve
         payout-paid admin | POST /payouts/{second}/pay {"bankReference": "R"} | /console/payouts/{second} step=pay&bankReference=R
         payout-failed admin | POST /payouts/{third}/fail {"reason": "No"} | /console/payouts/{third} step=fail&reason=No
-        bank-account-changed owner | PUT {org}/bank-account {"bankAccount": "Ours"} \
-        | {org}/profile name=Water&taxYearMonth=1&taxYearDay=1&bankAccount=Ours
+        bank-account-changed owner | PUT {org}/bank-account {"bankAccount": "New"} \
+        | {org}/profile name=Water&taxYearMonth=1&taxYearDay=1&bankAccount=New
         bank-details-changed owner | PUT {org}/receipt-settings {"bankDetails": "Ours"} | {org}/receipt-settings bankDetails=Ours
         event-moved-out owner | PUT /events/{personal}/organization {"organizationId": "{organizations}"} \
         | /organize/{personal}/move organization={organizations}
@@ -117,6 +117,7 @@ import Testing
         let tom = try await scene.client.user("tom")
         (ids["org"], ids["tom"]) = (organization, tom.id)
         try await scene.must(#"PUT \#(organization)/members/\#(tom.id) {"role": "member"}"#, as: owner)
+        try await scene.must(#"PUT \#(organization)/bank-account {"bankAccount": "Ours"}"#)
         try await scene.fund(event, as: owner)
         ids["personal"] = try await scene.client.event(as: owner)
         for name in ["first", "second", "third"] { ids[name] = try await scene.payout(from: event, as: owner) }

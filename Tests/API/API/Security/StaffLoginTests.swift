@@ -128,6 +128,31 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true])
+    func withoutASavedBankAccountAPayoutNeedsAnOverrideOnlyIfStrict(isStrict: Bool) async throws {
+        try await StaffScene.run(isStrict: isStrict) { scene in
+            let (olga, path) = try await Self.charity(scene)
+            let cause = #"{"name": "A", "currency": "USD", "organizationId": "\#(path.filter(\.isNumber))"}"#
+            let event = try await scene.must("POST /events \(cause)", as: olga)
+            try await scene.fund(event, as: olga)
+            let ours = try await scene.payout(from: event, as: olga)
+            let warnings = try await scene.send("GET /payouts/\(ours)").json["warnings"].array ?? []
+            #expect(warnings.map { $0["reason"].string } == (isStrict ? ["other-bank-account"] : []))
+            expect(try await scene.send("POST /payouts/\(ours)/approve").status == (isStrict ? 409 : 200))
+
+            let paid = try await scene.payout(from: event, to: "Theirs", as: olga)
+            let late = try await scene.payout(from: event, to: "Theirs", as: olga)
+            for id in [paid, late] { try await scene.must(#"POST /payouts/\#(id)/approve {"override": true}"#) }
+            try await scene.must(#"POST /payouts/\#(paid)/pay {"bankReference": "A"}"#)
+
+            // Saving an account clears the payouts to it, and is a new risk for the others.
+            try await scene.must(#"PUT \#(path)/bank-account {"bankAccount": "Ours"}"#)
+            try await scene.must("POST /payouts/\(ours)/approve")
+            let payment = try await scene.send(#"POST /payouts/\#(late)/pay {"bankReference": "B"}"#)
+            #expect(payment.status == (isStrict ? 409 : 200))
+        }
+    }
+
     @Test func anOrganizationRequiresAFactorOfManagersButNotOfDoorStaff() async throws {
         try await StaffScene.run(isStrict: false) { scene in
             let (olga, path) = try await Self.charity(scene)
