@@ -128,6 +128,10 @@ struct CharityWorld {
         }
     }
 
+    func sentMails(after count: Int) -> [(recipient: String, content: MailPart)] {
+        outside.mails.dropFirst(count).map { ($0.recipient, MailPart($0.message[...])) }
+    }
+
     var webhookRequests: Int { outside.postCount }
 
     /// Runs the jobs, and returns the mails of one template.

@@ -1,0 +1,181 @@
+import Domain
+import HTTPTypes
+
+@testable import APITestSupport
+
+/// Compares Gala's figures with the model's.
+extension Clerk {
+    typealias Row = [any CustomStringConvertible]
+
+    private var gifts: [Payment] { charity.payments.filter(\.isValidGift) }
+
+    /// Notes the rows that only one side has.
+    func compare(_ view: String, _ found: [Row], _ predicted: [Row]) {
+        func lines(_ rows: [Row]) -> [String] { rows.map { $0.map(\.description).joined(separator: " ") }.sorted() }
+        for change in lines(found).difference(from: lines(predicted)) {
+            switch change {
+            case .insert(_, let row, _): differences.append("\(view): Gala has \(row)")
+            case .remove(_, let row, _): differences.append("\(view): the model has \(row)")
+            }
+        }
+    }
+
+    /// Returns the valid gifts that a person's record must have.
+    func gifts(of person: Int) -> [Payment] {
+        charity.payments.indices.filter { entries[$0]?.hasLostDonor == false }.map { charity.payments[$0] }
+            .filter { $0.isValidGift && $0.payer == person }
+    }
+
+    func compareFigures() async throws {
+        try await compareBooks()
+        try await compareCash()
+        try await compareDues()
+        try await compareTotals()
+        try await compareDonors()
+        try await compareReports()
+        if isBritish { try await compareGiftAid() }
+    }
+
+    /// Each open day must agree. Closed months agree together with the first open day, which has their corrections.
+    private func compareBooks() async throws {
+        var (found, predicted, sums) = ([String: Int](), [String: Int](), [String: Int]())
+        let period = "?from=\(firstDay)&to=\(today)"
+        for row in try await get("/books.csv" + period).columns("Date", "Debit", "Credit", "Amount")
+        where !row.contains("") {
+            let day = max(row[0], firstOpenDay.description)
+            found["\(day) \(row[1])", default: 0] += Self.cents(row[3])
+            found["\(day) \(row[2])", default: 0] -= Self.cents(row[3])
+        }
+        for (day, changes) in charity.journal {
+            for (account, change) in changes { predicted["\(max(day, firstOpenDay)) \(account)", default: 0] += change }
+            sums.merge(changes, uniquingKeysWith: +)
+        }
+        compare("books.csv", Self.rows(found), Self.rows(predicted))
+        let accounts = try await get("/books" + period).json["accounts"].elements.filter { $0["closing"].int != 0 }
+        compare("books", accounts.map { $0.cells("account", "closing") }, Self.rows(sums))
+        for (path, text) in closedBooks { compare("closed months", [[try await get(path).text]], [[text]]) }
+    }
+
+    private func compareCash() async throws {
+        compare(
+            "gifts in hand",
+            try await items("/undeposited-gifts").map { $0.cells("date", "amount") },
+            charity.undeposited.map { charity.payments[$0] }.filter { $0.order == nil }.map { [$0.day, $0.inHand] }
+        )
+        compare(
+            "deposits",
+            try await items("/deposits").filter { $0["cancelled"] != .bool(true) }.map { $0.cells("date", "amount") },
+            charity.deposits.map { [$0.day, $0.payments.map { charity.payments[$0].inHand }.total] }
+        )
+    }
+
+    private func compareDues() async throws {
+        let balances = charity.orders.indices.map(charity.balance(ofOrder:))
+        compare(
+            "due for orders",
+            try await items(dinner.path + "/sales").map { $0.cells("id", "due") },
+            zip(dinner.orders, balances).map { [$0.id, max(0, $1)] }
+        )
+        compare(
+            "due back",
+            [[try await items(dinner.path + "/offline-sales").compactMap { $0["amountDueBack"].int }.total]],
+            [[balances.map { max(0, -$0) }.total]]
+        )
+        compare(
+            "promises",
+            try await items(dinner.path + "/commitments").map { $0.cells("id") + $0["balance"].cells("paid", "due") },
+            dinner.promises.enumerated().map { index, promise in
+                let paid = gifts.filter { $0.purpose == .promise(index) }.map(\.kept).total
+                return [promise.id, paid, charity.due(ofPromise: index)]
+            }
+        )
+    }
+
+    private func compareTotals() async throws {
+        let dashboard = try await get("/dashboard").json["events"].elements
+        for cause in ModelCharity.Cause.allCases {
+            let own = gifts.filter { $0.cause == cause }
+            let raised = own.map(\.kept).total
+            let sales = charity.payments.filter { $0.order != nil && cause == .dinner }.map(\.kept).total
+            let path = "/v1/events/\(id(of: cause))"
+            compare(
+                "totals",
+                [try await get(path + "/totals").json.cells("total", "totalGifts")],
+                [[raised, own.count]]
+            )
+            let days = try await get(path + "/analytics").json["days"].elements
+            let listed = dashboard.filter { $0["id"].string == id(of: cause) }
+            for (view, rows) in [("analytics", days), ("dashboard", listed)] {
+                let sums = ["total", "totalSales"].map { name in rows.compactMap { Int($0[name].plain) }.total }
+                compare(view, [sums], [[raised, sales]])
+            }
+            guard cause == .dinner else { continue }
+            let promised = charity.promises.indices.map(charity.due(ofPromise:)).total
+            let screen = try await get(path + "/paddle-raise").json
+            compare("screen", [screen.cells("received", "promised")], [[raised, promised]])
+        }
+    }
+
+    private func compareDonors() async throws {
+        compare(
+            "donors",
+            try await items("/donors").map { [$0["donor"]["name"].plain, Int($0["given"][0].plain) ?? 0] },
+            donors.indices.filter { donors[$0].id != nil }.map { [donors[$0].name, gifts(of: $0).map(\.kept).total] }
+        )
+    }
+
+    private func compareReports() async throws {
+        var paths: [String] = []
+        for name in ["donations", "sales", "refunds"] {
+            let body = ["organizationId": world.organization, "report": name, "format": "csv"]
+            paths.append("/v1/reports/\(try await send(.post, "/v1/reports", body)["id"].plain)/file")
+        }
+        try await runJobs()
+        compare(
+            "report of donations",
+            try await get(paths[0]).columns("at", "amount", "returned").map { [$0[0].prefix(10), $0[1], $0[2]] },
+            gifts.map { [$0.day, $0.amount.dollars, $0.refunded.dollars] }
+        )
+        compare(
+            "report of refunds",
+            try await get(paths[2]).columns("at", "amount").map { [$0[0].prefix(10), $0[1]] },
+            charity.payments.flatMap(\.refunds).map { [$0.day, $0.amount.dollars] }
+        )
+        var (found, predicted) = ([String: Int](), [String: Int]())
+        for row in try await get(paths[1]).columns("at", "amount", "returned") {
+            found[String(row[0].prefix(10)), default: 0] += Self.cents(row[1]) - Self.cents(row[2])
+        }
+        for payment in charity.payments where payment.order != nil {
+            predicted[payment.day.description, default: 0] += payment.amount - payment.refunded
+            if let day = payment.bouncedOn { predicted[day.description, default: 0] -= payment.amount }
+        }
+        compare("report of sales", Self.rows(found), Self.rows(predicted))
+    }
+
+    /// All claims and the next one have each taxpayer's gifts once. What was claimed before an erasure may stay.
+    private func compareGiftAid() async throws {
+        var claimed: [String: Int] = [:]
+        for path in try await items("/gift-aid/claims").map({ "/claims/" + $0["id"].plain }) + ["/next-claim"] {
+            let schedule = try await get("/gift-aid" + path).json
+            for (part, sign) in [("gifts", 1), ("adjustments", -1)] {
+                for line in schedule[part].elements {
+                    let key = line.cells("giftId", "lastName").joined(separator: " ")
+                    claimed[key, default: 0] += sign * (line["amount"].int ?? 0)
+                }
+            }
+        }
+        var predicted: [String: Int] = [:]
+        for (index, payment) in charity.payments.enumerated() where payment.isValidGift && Self.paysTax(payment.payer) {
+            guard let entry = entries[index] else { continue }
+            let key = "\(entry.id) \(Self.lastName(payment.payer))"
+            predicted[key] = entry.hasLostDonor ? min(claimed[key] ?? 0, payment.kept) : payment.kept
+        }
+        compare("Gift Aid", Self.rows(claimed), Self.rows(predicted))
+    }
+
+    private static func cents(_ decimal: String) -> Int { Int(decimal.filter { $0 != "." }) ?? 0 }
+
+    private static func rows(_ sums: [String: Int]) -> [Row] {
+        sums.filter { $0.value != 0 }.map { [$0.key, $0.value] }
+    }
+}
