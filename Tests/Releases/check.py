@@ -15,7 +15,7 @@ import sys
 import time
 import typing
 
-from promises import backups, books, closed, homes, libraries, openapi, site, surface, symbols
+from promises import backups, books, closed, homes, libraries, openapi, reimports, site, surface, symbols
 from promises.comparison import Comparison
 from promises.folder import Folder, label
 
@@ -105,6 +105,11 @@ def check_site(folder, player):
     return report(folder, "site", breaks), compared
 
 
+def check_imports(folder, player):
+    breaks, compared = yield from reimports.breaks(player)
+    return report(folder, "imports", breaks), compared
+
+
 def check_closed(folder, player):
     breaks, compared = yield from closed.breaks(folder, player)
     return report(folder, "closed", breaks), compared
@@ -170,6 +175,7 @@ SHARED = {
     "follower": (check_follower, "start.json"),
     "operator": (check_operator, "options.json.xz"),
     "books": (check_books, "start.json"),
+    "imports": (check_imports, "start.json"),
     "closed": (check_closed, closed.FILE),
     "site": (check_site, "tables.json"),
 }
@@ -187,6 +193,8 @@ class Job(typing.NamedTuple):
 def applies(folder, name):
     if name == "finalized":
         return folder.start.get("sameWhenFinalized", False)
+    if name == "imports":
+        return folder.path.name == reimports.RELEASE
     # Only a record of additions has a continuous backup, and its books need no backfill.
     excluded = "books" if folder.has_additions else "follower"
     return name != excluded and folder.has(CHECKS[name][1])

@@ -1,0 +1,72 @@
+"""Checks that an upgrade mails nobody, and that the imports of imports.py can then be repeated and undone."""
+import json
+
+from harness import wait_for
+
+from .books import Books
+from .imports import EXPORT, HEADER
+from .treasury import DECEMBER
+
+RELEASE = "a25f5083"
+# The jobs between a changed document and the mail server.
+MAIL_JOBS = ("receipts-update", "ticket-receipt", "receipt-mail", "invoice-mail")
+
+
+class Treasurer:
+    def __init__(self, player):
+        self.player, self.books = player, Books(player)
+        self.trust = "/v1/organizations/" + player.variables["saved.trust"]
+
+    def send(self, method, path, body=None):
+        headers = {"Authorization": "Bearer " + self.player.variables["tess.token"]}
+        if isinstance(body, dict):
+            headers["Content-Type"], body = "application/json", json.dumps(body)
+        return self.player.send(1, {"method": method, "path": path}, headers, body and body.encode()).expect().json
+
+    def finish(self, upload, verb, status):
+        path = "/v1/imports/" + upload
+        self.send("POST", f"{path}/{verb}")
+        wait_for(lambda: self.send("GET", path)["status"] == status, "the import is " + status)
+
+    def gifts(self):
+        """Returns the net amounts of December's gifts."""
+        return sorted(gift["net"] for gift in self.books.items("tess", f"{self.trust}/gifts{DECEMBER}") if gift["net"])
+
+    def deliveries(self):
+        """Includes those that are not sent yet."""
+        def is_idle():
+            return not any(job["kind"] in MAIL_JOBS for job in self.books.items("root", "/v1/jobs?limit=1000"))
+
+        wait_for(is_idle, "the documents' jobs have run")
+        return {each["id"]: each["kind"] for each in self.books.items("root", "/v1/deliveries?limit=1000")}
+
+
+def repeat_and_undo(tess):
+    """Yields each step with what it has left, and what it should have."""
+    variables, stored = tess.player.variables, tess.gifts()
+    # The release has answered Tom's row, and could find that answer only under his name.
+    tess.send("PATCH", f"{tess.trust}/donors/{variables['saved.recordedDonor']}", {"name": "Thomas Hale"})
+    again = tess.send("POST", f"{tess.trust}/imports?eventId={variables['saved.roof']}", "\n".join([HEADER, *EXPORT]))
+    yield "the questions of a repeated file", again["questions"] + again["plan"]["warnings"], []
+    tess.finish(again["id"], "confirm", "done")
+    yield "a repeated file", tess.gifts(), stored
+    tess.finish(variables["saved.import"], "undo", "undone")
+    yield "an undo of what the repeated file has too", tess.gifts(), stored
+    tess.finish(again["id"], "undo", "undone")
+    for name in ("receipted", "separate", "correction", "overlap"):
+        tess.finish(variables["saved." + name], "undo", "undone")
+    yield "an undo of all imports", tess.gifts(), [12000]
+
+
+def breaks(player):
+    """Yields for the upgrade. Returns what is wrong, and a description of what was compared."""
+    tess = Treasurer(player)
+    before = tess.deliveries()
+    yield
+    found = [("the upgrade", kind, "is sent") for key, kind in tess.deliveries().items() if key not in before]
+    for step, result, expected in repeat_and_undo(tess):
+        if result != expected:
+            found.append((step, "result", f"{result} instead of {expected}"))
+    if not tess.books.send("root", "/v1/verify", "POST").expect().json["holds"]:
+        found.append(("POST /v1/verify", "/holds", "is false"))
+    return found, f"{len(before)} deliveries, and the stored imports"
