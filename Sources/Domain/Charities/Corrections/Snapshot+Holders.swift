@@ -61,6 +61,9 @@ extension Snapshot {
         let found = try await donors(receipt.heldBy, of: receipt.organization).compactMap(\.self)
             .filter { $0.name != nil && seen.insert($0.id).inserted }
         var holders = found.map { DocumentHolder(donor: $0, email: $0.details.email) }
+        // The merge may be a mistake. They get no replacement, which could list the other person's gifts.
+        holders += found.flatMap(\.recordsOfOtherPeople).filter { receipt.heldBy.contains($0.id) }
+            .map { DocumentHolder(email: $0.details.email) }
         if let proxy = receipt.proxy, let email = try await disclose(.acting(proxy)).email,
             !holders.contains(where: { $0.email == email })
         {
@@ -131,6 +134,16 @@ extension Receipt {
 extension Donor {
     /// The record that provides the e-mail address.
     var mailRecord: DonorID? { records.first { $0.details.email != nil }?.id }
+
+    /// The merged records with another name and mailbox than the one that gets the donor's documents.
+    fileprivate var recordsOfOtherPeople: [DonorRecord] {
+        guard records.count > 1, let reached = records.first(where: { $0.id == mailRecord ?? id }) else { return [] }
+        let name = PersonName(reached.details.name)
+        return records.filter { record in
+            let sharesMailbox = record.details.email != nil && record.details.email == reached.details.email
+            return record.id != reached.id && !sharesMailbox && !PersonName(record.details.name).mayBe(name)
+        }
+    }
 
     func includes(_ record: DonorID) -> Bool { records.contains { $0.id == record } }
 }

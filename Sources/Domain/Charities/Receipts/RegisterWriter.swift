@@ -112,11 +112,16 @@ struct RegisterWriter {
             receipt.heldBy = old.heldBy.suffix(Self.maxHoldings - 1) + [holder]
         }
         // A predecessor needs no letter of its own if this document cites it, and reaches all of its holders.
-        for predecessor in old.heldPredecessors where old.replaces.contains(predecessor) {
-            let holders = try await txn.receipt(predecessor, of: organization)?.heldBy ?? []
-            if holders.allSatisfy({ $0 == holder }) { unlist(predecessor) }
-        }
+        // Any other is recalled when this one is cancelled.
         receipt.heldPredecessors = []
+        for earlier in old.heldPredecessors {
+            guard let predecessor = try await txn.receipt(earlier, of: organization) else { continue }
+            if old.replaces.contains(earlier), predecessor.heldBy.allSatisfy({ $0 == holder }) {
+                unlist(earlier)
+            } else if !predecessor.isRecalled {
+                receipt.heldPredecessors.append(earlier)
+            }
+        }
         if receipt != old { try await save(receipt, replacing: old) }
         if !old.isValid, !old.isDelivered { try await recall(number) }
     }

@@ -10,14 +10,16 @@ import Testing
 
 /// The receipts, statements and invoices that have reached people, by number.
 struct HeldDocuments {
-    var holders: [String: Int] = [:]
-    /// Those whose holder has been told that they are cancelled.
-    var withdrawn: Set<String> = []
+    var recipients: [String: Set<Int>] = [:]
+    /// The people who have been told that a document is cancelled.
+    var notified: [String: Set<Int>] = [:]
+    /// How many holders the register had for a delivered document when it was last read.
+    var knownHolderCounts: [String: Int] = [:]
     var readMails = 0
     /// People who are merged by mistake. The first with an email address gets the mail of all.
     var merged: [Int] = []
 
-    func holder(of number: String) -> Int? { withdrawn.contains(number) ? nil : holders[number] }
+    func holders(of number: String) -> Set<Int> { (recipients[number] ?? []).subtracting(notified[number] ?? []) }
 }
 
 /// Follows mail and letters, and compares what each payer holds with the model.
@@ -54,43 +56,42 @@ extension Clerk {
         for letter in try await items("/document-corrections") {
             let number = letter["number"].plain
             try await send(.post, "/document-corrections/\(number)/done")
-            documents.withdrawn.insert(number)
-            if let replacement = letter["replacement"].string {
-                documents.holders[replacement] = documents.holders[number]
-            }
+            documents.notified[number] = documents.recipients[number]
         }
+        try await readMail()
     }
 
     /// A file's name has its number, except for statements and their enclosures. The register has those, and letters.
     private func readMail() async throws {
         let mails = world.sentMails(after: documents.readMails)
         documents.readMails += mails.count
-        var cancellations: [(number: String, reader: Int)] = []
         for mail in mails {
             guard let reader = donors.indices.first(where: { Self.email($0) == mail.recipient }) else { continue }
             for file in mail.content.attachedFiles {
                 guard let number = Self.number(in: file.value("Content-Disposition")) else { continue }
-                documents.holders[number] = documents.holders[number] ?? reader
+                documents.recipients[number, default: []].insert(reader)
             }
             if mail.content.value("Gala-Notice")?.hasSuffix("-cancelled") == true,
                 let number = Self.number(in: mail.content.value("Subject"))
             {
-                cancellations.append((number, reader))
+                documents.notified[number, default: []].insert(reader)
             }
         }
         for document in try await register() where document.isMailed || document.delivery != nil {
             let number = document.issuedNumber.description
-            guard documents.holders[number] == nil, var person = addressee(of: document) else { continue }
-            if documents.merged.contains(person) {
-                person = documents.merged.first { Self.email($0) != nil } ?? documents.merged[0]
+            let count = document.heldBy.count
+            guard documents.knownHolderCounts.updateValue(count, forKey: number) != count,
+                var person = addressee(of: document)
+            else { continue }
+            if document.delivery != .post {
+                if documents.merged.contains(person) {
+                    person = documents.merged.first { Self.email($0) != nil } ?? person
+                }
+                if !mails.contains(where: { $0.recipient == Self.email(person) }) {
+                    differences.append("\(number) counts as mailed, but \(donors[person].name) has no new mail")
+                }
             }
-            if document.delivery != .post, !mails.contains(where: { $0.recipient == Self.email(person) }) {
-                differences.append("\(number) counts as mailed, but \(donors[person].name) has no new mail")
-            }
-            documents.holders[number] = person
-        }
-        for (number, reader) in cancellations where documents.holders[number] == reader {
-            documents.withdrawn.insert(number)
+            documents.recipients[number, default: []].insert(person)
         }
     }
 
@@ -117,17 +118,15 @@ extension Clerk {
         let register = try await register()
         // A document that reaches its predecessor's holder tells them that it replaces that one.
         for document in register {
-            guard let holder = documents.holders[document.issuedNumber.description] else { continue }
-            documents.withdrawn.formUnion(
-                document.replaces.map(\.description).filter { documents.holders[$0] == holder }
-            )
+            let readers = documents.recipients[document.issuedNumber.description] ?? []
+            for number in document.replaces { documents.notified[number.description, default: []].formUnion(readers) }
         }
-        let held = register.filter { documents.holder(of: $0.issuedNumber.description) != nil }
-        for document in register where document.isValid { checkTruth(of: document, for: addressee(of: document)) }
-        for document in held { checkTruth(of: document, for: documents.holder(of: document.issuedNumber.description)) }
-        let certified = register.filter { $0.taxForm != nil && ($0.isValid || held.contains($0)) }.flatMap(\.lines)
+        let inUse = register.filter { $0.isValid || !documents.holders(of: $0.issuedNumber.description).isEmpty }
+        for document in inUse { checkTruth(of: document, for: addressee(of: document)) }
+        let certified = inUse.filter { $0.taxForm != nil }.flatMap(\.lines)
         compare("tax receipts", certified.map { [$0.gift] }, Set(certified.map(\.gift)).map { [$0] })
         for person in donors.indices where today.year > Self.taxYear {
+            let held = inUse.filter { documents.holders(of: $0.issuedNumber.description).contains(person) }
             checkYear(of: person, held.filter { $0.isValid && addressee(of: $0) == person })
         }
         try await compareInvoices()
@@ -174,6 +173,6 @@ extension Clerk {
             predicted.map { [$0.id, $1.price] }
         )
         let outdated = invoices.filter { $0["status"].string != "valid" }.map { $0["number"].plain }
-        compare("outdated invoices that are held", outdated.filter { documents.holder(of: $0) != nil }.map { [$0] }, [])
+        compare("held, outdated invoices", outdated.filter { !documents.holders(of: $0).isEmpty }.map { [$0] }, [])
     }
 }

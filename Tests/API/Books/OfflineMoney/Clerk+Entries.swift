@@ -73,7 +73,8 @@ extension Clerk {
     private func mistype(_ payment: inout Payment) {
         switch (dice.number(in: 1...4), payment.purpose) {
         case (1, .gift): payment.payer = (payment.payer + dice.number(in: 1...4)) % donors.count
-        case (2, .gift(.dinner)), (2, .order): payment.purpose = .gift(.roof)
+        case (2, .gift(.dinner)): payment.purpose = .gift(.roof)
+        case (2, .order) where !isOverpaid(payment.purpose): payment.purpose = .gift(.roof)
         case (3, _): payment.day = payment.day.adding(days: -dice.number(in: 1...20))
         case (_, .gift): payment.amount *= 10
         default: payment.amount -= payment.amount / 10
@@ -97,6 +98,7 @@ extension Clerk {
             return Entry(id: gift["id"].plain, payment: payment)
         case .order(let index):
             let path = "/v1/reservations/\(dinner.orders[index].id)"
+            body["allowExcess"] = isOverpaid(payment.purpose)
             try await send(.post, path + "/offline-payment", body)
             let listed = try await get(path + "/sale").json["offlinePayments"].array?.last
             return Entry(id: listed?["id"].plain ?? "", payment: payment)

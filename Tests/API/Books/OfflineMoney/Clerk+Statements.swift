@@ -137,6 +137,9 @@ extension Clerk {
             if let entry = entries[index]?.payment {
                 let isRight = (entry.amount, entry.day, entry.payer) == (truth.amount, truth.day, truth.payer)
                 if !isRight { try await settle([index]) }
+            } else if isOverpaid(truth.purpose) {
+                // A line pays at most what is due. Only staff can record an excess that is to be returned.
+                try await settle([index])
             } else if charity.payments(for: truth.purpose).contains(where: { $0 < index && isTakenBack($0) }) {
                 try await settlePayments(before: index)
             }
