@@ -88,6 +88,10 @@ struct RefundPlan: Sendable {
         )
         after.refunds.append(refund)
         if after.ownedPlaces.isEmpty { try after.take(.refund) }
+        if after.status == .paid {
+            let noLongerDue = reservation.record.outstanding - after.outstanding
+            after.staffOrder?.cancelledUnpaid += max(0, noLongerDue)
+        }
         // The final refund is exempt from the limit, so that a cancelled event can always refund everyone.
         guard after.status == .refunded || isExternal || after.refunds.count <= Reservation.refundsLimit else {
             throw DomainError.notRefundable("The reservation has too many partial refunds.")

@@ -46,6 +46,6 @@ extension Reservation {
     fileprivate func stillCounts(_ payment: OfflinePayment) -> Bool {
         guard status == .paid, let terms = staffOrder else { return false }
         if payment.isVoid { return terms.voided == 0 }
-        return isUnpaid && terms.waived == 0 && terms.credited == terms.received
+        return payment.refunds.contains(where: \.isUnclassified) && (isUnpaid || !terms.laterPayments.isEmpty)
     }
 }

@@ -2,8 +2,8 @@ package import DomainCore
 
 /// The balance of an order whose money is outside the ledger. All amounts are in minor units.
 ///
-/// A refund that lowers the price first covers any excess and the cancelled places. The balance therefore does not
-/// depend on whether staff cancel a place before or after they record its refund.
+/// A refund that lowers the price first covers any excess and what was paid for cancelled places. The balance
+/// therefore does not depend on whether staff cancel a place before or after they record its refund.
 extension Reservation {
     /// The amount that is still to pay or, for a cancelled order, that was still to pay.
     package var outstanding: Int64 {
@@ -14,7 +14,7 @@ extension Reservation {
     /// The price less cancelled places and the refunds that lower it, however the sale is paid.
     package var netPrice: Money {
         guard isPricedOffline else { return Money(price.amount - refunded.amount, currency) }
-        let reduced = price.amount + overpaid - (staffOrder?.waived ?? 0)
+        let reduced = priceOfRemainingPlaces + paidBeyondRemainingPlaces - (staffOrder?.waived ?? 0)
         return Money(max(0, min(priceOfRemainingPlaces, reduced)), currency)
     }
 
@@ -50,6 +50,12 @@ extension Reservation {
 
     private var paidForRemainingPlaces: Int64 {
         guard let order = staffOrder else { return 0 }
-        return order.credited - min(order.waived, price.amount - priceOfRemainingPlaces)
+        return order.credited - min(order.waived, price.amount - priceOfRemainingPlaces, paidBeyondRemainingPlaces)
+    }
+
+    /// What can go back without making the remaining places cheaper. A later bounce does not reduce it.
+    private var paidBeyondRemainingPlaces: Int64 {
+        guard let order = staffOrder else { return 0 }
+        return max(0, max(price.amount - order.cancelledUnpaid, order.credited) - priceOfRemainingPlaces)
     }
 }

@@ -46,6 +46,8 @@ package struct StaffOrder: Record, Hashable {
     /// The refunds that are due again, and those that lower the price. Both belong to feature level 6.
     private var dueAgain: Int64 = 0
     private(set) var waived: Int64 = 0
+    /// The part of the cancelled places' price that was unpaid when they were cancelled. Belongs to feature level 6.
+    var cancelledUnpaid: Int64 = 0
     package var unknownFields = UnknownFields()
 
     /// The offline money that has arrived, in minor units.
@@ -79,6 +81,7 @@ package struct StaffOrder: Record, Hashable {
         pendingSale = try reader.id(ifPresent: 10)
         dueAgain = try reader.signed(ifPresent: 11) ?? 0
         waived = try reader.signed(ifPresent: 12) ?? 0
+        cancelledUnpaid = try reader.signed(ifPresent: 13) ?? 0
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -94,6 +97,7 @@ package struct StaffOrder: Record, Hashable {
         writer.id(10, pendingSale)
         writer.signed(11, dueAgain == 0 ? nil : dueAgain)
         writer.signed(12, waived == 0 ? nil : waived)
+        writer.signed(13, cancelledUnpaid == 0 ? nil : cancelledUnpaid)
     }
 }
 
