@@ -139,7 +139,8 @@ extension Commitments {
                 own.instalments.insert(Instalment(settling: found), at: 0)
             }
             own.reopen(entry)
-            guard own.due != old.due else { return }
+            // A write-off that money has covered since would apply again after a bounce.
+            guard own.due != old.due || entry.decision == .writtenOff else { return }
             try await txn.store(own, replacing: old)
             let action = ActivityAction("commitment-reopened", "undid the write-off of a commitment")
             let amount = Money(own.due.amount - old.due.amount, own.currency)
