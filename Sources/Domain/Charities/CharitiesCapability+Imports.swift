@@ -52,18 +52,22 @@ extension CharitiesCapability: MoneyProvider {
             )
         }
         let unpaid = try await snapshot.unpaidOrders(at: query.events, limit: MoneyQuery.limit)
-        items += unpaid.map { order in
+        var seen = Set(unpaid.map(\.id))
+        let closed = invoices.filter { seen.insert($0.reservation).inserted }
+        // An order without an invoice may have been cancelled while the replacement of a payment was on its way.
+        let lost = sales.filter { $0.payment.net != $0.money && seen.insert($0.order).inserted }
+        let cancelled = try await snapshot.reservations(withIDs: lost.map { (id: $0.order, holder: $0.holder) })
+            .compactMap(\.self).filter { $0.outstanding > 0 }
+        items += (unpaid + cancelled).map { order in
             MoneyItem(
                 MoneyReference(.invoice, order.id.rawValue, event: order.event, holder: order.holder),
-                order.due,
+                Money(order.outstanding, order.due.currency),
                 on: order.made.utcDay,
                 names: [order.company, order.statedName],
                 reference: byOrder[order.id]?.first?.name,
                 codes: codes(order.id)
             )
         }
-        var seen = Set(unpaid.map(\.id))
-        let closed = invoices.filter { seen.insert($0.reservation).inserted }
         return try await items + closedItems(closed, codes, snapshot)
     }
 

@@ -8,7 +8,9 @@ import Testing
     /// `MONEY_SEEDS=7,20..30` selects seeds.
     private static let seeds: [UInt64] = {
         let selection = ProcessInfo.processInfo.environment["MONEY_SEEDS"]
-        return (selection ?? TestTier.choose(short: "11,20,65,79,152,204", long: "1..500")).split(separator: ",").flatMap { part in
+        // Each of the short run's seeds has found a fault.
+        let usual = TestTier.choose(short: "11,20,65,79,152,204,373", long: "1..500")
+        return (selection ?? usual).split(separator: ",").flatMap { part in
             let bounds = part.split(separator: ".").compactMap { UInt64($0) }
             guard let first = bounds.min(), let last = bounds.max() else {
                 preconditionFailure("MONEY_SEEDS must be numbers or ranges, such as 7,20..30")
