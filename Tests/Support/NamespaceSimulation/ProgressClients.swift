@@ -8,6 +8,7 @@ internal import Synchronization  // impure: locks only
 ///     a/0/0 …    written without a pause, with leases that are never renewed
 ///     b/0 …      the same with a lease that is renewed
 ///     c/         never written
+///     d/0/0 …    added without a pause, while the range is deleted
 ///     e/ttl      has a TTL
 ///     m/0 …      written now and then, for a watch each
 final class ProgressClients: Sendable {
@@ -32,7 +33,7 @@ final class ProgressClients: Sendable {
         defer { isOver.store(true, ordering: .relaxed) }
         let writers = [connection.pick([4, 12]), 0, connection.pick([0, 1, 4])]
         try await concurrently(
-            [expireKey]
+            [expireKey, deleteBusyRange]
                 + writers.indices.map { index in
                     { @Sendable in try await self.abandonLease(index, writers: writers[index]) }
                 }
@@ -69,6 +70,22 @@ final class ProgressClients: Sendable {
         try await connection.sleep(max(.zero, due + Self.limit - connection.elapsed))
         guard let left = try await list(prefix).items.first else { return }
         cluster.fail("the key \(text(left.key)) remains \(Self.limit) after it was due")
+    }
+
+    /// Writers do not starve the deletion of their range.
+    private func deleteBusyRange() async throws {
+        let first = try await put("d/first")
+        @Sendable func write(_ writer: Int) async throws {
+            for number in 0..<40 where isRunning { try await put("d/\(writer)/\(number)") }
+        }
+        async let written: Void = concurrently((0..<4).map { index in { @Sendable in try await write(index) } })
+        let sentAt = connection.elapsed
+        _ = try await connection.open(wait: .seconds(5)) { view, _ in
+            try await view.keys.delete(KeySelection(prefix: Array("d/".utf8))).timestamp
+        }
+        check("a busy range was deleted", dueAt: sentAt + Self.limit)
+        if try await !list("d/first").items.isEmpty { cluster.fail("a deleted range keeps the write \(first)") }
+        try await written
     }
 
     // MARK: Leases

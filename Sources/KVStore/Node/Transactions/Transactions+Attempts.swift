@@ -210,6 +210,28 @@ extension Transactions {
         patienceTicks: Int,
         reply: @escaping (Result<(StoredEntry?, TransactionAttempt), TransactionError>) -> Void
     ) {
+        let lastTick = loop.ticks + max(1, patienceTicks)
+        lock(TransactionDraft(start: .max, reads: [key]), attempt, patienceTicks: patienceTicks) { [unowned self] in
+            switch $0 {
+            case .failure(let error): reply(.failure(error))
+            case .success(let locking):
+                read([key], at: nil, attempt: attempt.id, until: lastTick) { result in
+                    reply(result.map { ($0[0], locking) })
+                }
+            }
+        }
+    }
+
+    /// Locks the one key or range that a draft reads, and returns the attempt with that lock.
+    ///
+    /// The draft starts at `.max`. No version is newer, so it passes validation.
+    func lock(
+        _ draft: TransactionDraft,
+        _ attempt: TransactionAttempt,
+        patienceTicks: Int,
+        reply: @escaping (Result<TransactionAttempt, TransactionError>) -> Void
+    ) {
+        let key = draft.primary
         guard clock.isSet, let descriptor = loop.routing.descriptor(of: key) else { return reply(.failure(.noLeader)) }
         let lastTick = loop.ticks + max(1, patienceTicks)
         var locking = attempt
@@ -224,14 +246,11 @@ extension Transactions {
             floor: .zero,
             expires: currentTime.cluster.advanced(by: options.timeToLive),
             deadline: currentTime.cluster.advanced(byMilliseconds: milliseconds(ofTicks: patienceTicks)),
-            // No version is newer than `.max`, so validation passes and the key is locked at its current version.
-            draft: TransactionDraft(start: .max, reads: [key])
+            draft: draft
         )
-        send(.prepare(prepare), to: descriptor.id, until: lastTick) { [unowned self] response, _ in
+        send(.prepare(prepare), to: descriptor.id, until: lastTick) { response, _ in
             guard case .outcome(.prepared) = response else { return reply(.failure(TransactionError(response, key))) }
-            read([key], at: nil, attempt: attempt.id, until: lastTick) { result in
-                reply(result.map { ($0[0], locking) })
-            }
+            reply(.success(locking))
         }
     }
 

@@ -36,6 +36,7 @@ public struct Database: Sendable {
         let deadline = backend.now + min(patience, TransactionLimits.longestPatience)
         var attempt = backend.attempt(age: nil)
         var failures = 0
+        var contended: [KeyRange] = []
         let scope = ReadScope.of(self)
         while true {
             let transaction = Transaction(
@@ -47,15 +48,19 @@ public struct Database: Sendable {
                 scope: failures < Self.lockingAfter ? scope : nil
             )
             do {
-                return try await run(body, transaction, deadline, scope)
+                let locked = failures >= Self.lockingAfter ? contended : []
+                return try await run(body, transaction, locking: locked, deadline, scope)
             } catch is OutdatedAttempt {
                 scope?.discard()
             } catch {
                 scope?.discard()
-                guard case TransactionError.conflict = error, backend.remaining(until: deadline) > .zero else {
+                guard case TransactionError.conflict(let key) = error, backend.remaining(until: deadline) > .zero else {
                     throw error
                 }
                 failures += 1
+                if let range = transaction.rangeToLock(afterConflictOn: key), !contended.contains(range) {
+                    contended.append(range)
+                }
             }
             attempt = backend.attempt(age: attempt.age)
         }
@@ -67,12 +72,14 @@ public struct Database: Sendable {
     private func run<Value>(
         _ body: (Transaction) async throws -> Value,
         _ transaction: Transaction,
+        locking ranges: [KeyRange],
         _ deadline: MonotonicTime,
         _ scope: ReadScope?
     ) async throws -> Committed<Value> {
         let value: Value
         let draft: TransactionDraft
         do {
+            for range in ranges { try await transaction.lock(range) }
             value = try await body(transaction)
             if let failure = transaction.lockFailure { throw failure }
             draft = transaction.draft

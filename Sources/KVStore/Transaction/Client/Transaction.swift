@@ -11,6 +11,7 @@ public final class Transaction {
     /// The reads that have left out part of a value. Never iterated.
     private var partialValues: [HashedKey: StoredEntry] = [:]
     private var ranges: [KeyRange] = []
+    private var hasScanned = false
     private var checks: [TransactionDraft.Check] = []
     private var snapshot: Snapshot?
     private var expected: [[UInt8]] = []
@@ -222,6 +223,25 @@ public final class Transaction {
     /// for small writes that keep a promise or help to free space. Has no effect below feature level 3.
     package func allowDiskReserve() { mayUseReserve = backend.level >= Self.levelOfDiskReserve }
 
+    // MARK: Range locks
+
+    /// Returns the scanned range that a conflict on `key` has invalidated, if later attempts should lock it.
+    ///
+    /// The domain's ranges are not locked, so that no scan delays a donation. Neither is a range into which the
+    /// transaction puts a key, as a lock's waiter does: its rivals do the same, and one of them commits in every round,
+    /// whereas their shared locks would block each other.
+    func rangeToLock(afterConflictOn key: [UInt8]) -> KeyRange? {
+        guard hasScanned, key.first != KeySpace.domain, let range = ranges.first(where: { $0.contains(key) }) else {
+            return nil
+        }
+        return changes.ordered.contains { $0.kind != .delete && range.contains($0.key) } ? nil : range
+    }
+
+    func lock(_ range: KeyRange) async throws(TransactionError) {
+        precondition(snapshot == nil, "a range must be locked before the snapshot is taken")
+        try await backend.lock(range, &attempt, until: deadline)
+    }
+
     // MARK: Draft
 
     /// What counts towards ``TransactionLimits/operations`` so far.
@@ -336,6 +356,7 @@ public final class Transaction {
     /// The pages of a range count as one operation.
     private func noteRead(of range: KeyRange) {
         if range.isEmpty { return }
+        hasScanned = true
         guard let last = ranges.last, last.upper == range.lower else { return ranges.append(range) }
         ranges[ranges.count - 1] = KeyRange(last.lower, range.upper)
     }
