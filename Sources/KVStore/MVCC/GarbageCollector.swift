@@ -110,6 +110,18 @@ struct GarbageCollector {
     /// The size of the history rows and records to delete.
     private(set) var removedBytes = 0
 
+    /// Whether the batch has passed a history row or record that stays.
+    private var hasKeptRows = false
+
+    /// The history rows or records to delete, if none between them stays.
+    var clearedRun: ClearedRun? {
+        guard !hasKeptRows, let first = removed.first else { return nil }
+        let space = first[keys.prefix.count]
+        let rows = removed.filter { $0[keys.prefix.count] == space }
+        guard let last = rows.last, KeyOrder.compare(first, last) < 0 else { return nil }
+        return ClearedRun(space: space, range: KeyRange(first, last + [0]), rows: rows.count)
+    }
+
     /// - Parameter limit: The maximum number of rows to delete plus keys and records to skip. At least 1.
     init(
         _ keys: PartitionKeys,
@@ -228,6 +240,7 @@ struct GarbageCollector {
         guard let current = try current(key) else { throw FieldError("history", "must have a latest version") }
         let isCounter = if case .counter = current.kind { true } else { false }
         let isCovered = current.timestamp <= facts.safePoint && !isCounter
+        if !isCovered { hasKeptRows = true }
 
         // Skipping a key reads its newest values too. They count as in `remove(at:)`.
         let skippedBytes = isCovered || facts.timeline == .off ? 0 : history.withValue { $0.count }
@@ -269,6 +282,8 @@ struct GarbageCollector {
             budget -= 1
             if try TransactionRecord(row: records.value[...]).isOver(before: facts.records) {
                 remove(at: records)
+            } else {
+                hasKeptRows = true
             }
             hasRecord = try records.next()
         }

@@ -30,6 +30,9 @@ public final class StateMachine {
     public var state: AppliedState { applier.state }
     var intents: IntentTable { applier.intents }
     var garbage: GarbageCounts { applier.garbage }
+
+    /// See ``ClearedRuns/take(minRows:)``.
+    func takeClearedRanges(minRows: Int) -> [KeyRange] { applier.clearedRuns.take(minRows: minRows) }
     /// The partition's metadata.
     public var facts: PartitionMetadata { applier.facts }
     /// Collects writes for the change feed; nil while the partition has no followers.

@@ -98,6 +98,25 @@ import Testing
         for loop in nodes.loops { expect(try #require(loop.store.status(of: partition)).base.index > LogIndex(4)) }
     }
 
+    @Test(arguments: [(3, 1), (4, 0)])
+    func aLongRunOfCollectedRowsIsCompactedOnce(minRows: Int, compactions: Int) throws {
+        let nodes = try FaultCluster { options in
+            options.transactions.collection.retention = .seconds(1)
+            options.transactions.collection.waitTicks = 100
+            options.reclaimTicks = 50
+            options.clearedRowsToCompact = minRows
+        }
+        expect(try nodes.commit((0..<3).map { .init(key: large($0), .put([1])) }) == nil)
+        expect(try nodes.commit((0..<3).map { .init(key: large($0), .delete) }) == nil)
+        nodes.run(seconds: 12)
+        let history = PartitionKeys(try nodes.partition(of: keys[0])).all(PartitionKeys.Space.history)
+        for id in nodes.cluster.ids {
+            let ranges = try #require(nodes.cluster.node(id.rawValue).failing).reclaimed
+            #expect(ranges.count == compactions)
+            expect(ranges.allSatisfy { history.contains($0.lower) && history.contains($0.upper) })
+        }
+    }
+
     /// - Parameter isStuck: Whether the full nodes have already failed to write their logs.
     @Test(arguments: [[1, 2], [2, 3], [1, 2, 3]] as [[UInt64]], [false, true])
     func aMajorityOfFullDisksIsReportedAtOnce(full: [UInt64], isStuck: Bool) throws {

@@ -36,6 +36,7 @@ extension StoreLoop {
 
     func continueReclaiming() {
         guard !reclaiming.isUnderWay, !isEnding, !store.awaitsSpace else { return }
+        compactClearedRuns()
         var candidates = takeCandidates()
         if candidates.isEmpty { return }
         reclaiming.isUnderWay = true
@@ -48,6 +49,19 @@ extension StoreLoop {
             }
         } completion: { [self] in
             reclaim(candidates.filter(\.isWorthIt))
+        }
+    }
+
+    /// See ``ClearedRuns``. It needs a flush, so it runs only at every sixth check.
+    private func compactClearedRuns() {
+        guard ticks % (6 * options.reclaimTicks) == 0, store.diskLevel < .tight else { return }
+        let ranges = store.partitions.flatMap {
+            store.machine(of: $0)?.takeClearedRanges(minRows: options.clearedRowsToCompact) ?? []
+        }
+        if ranges.isEmpty { return }
+        flushEngine { [self] in
+            if isEnding { return }
+            for range in ranges { try? engine.reclaim(range) }
         }
     }
 

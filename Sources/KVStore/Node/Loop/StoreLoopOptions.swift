@@ -34,6 +34,8 @@ public struct StoreLoopOptions: Sendable, Hashable {
     var compactionDiskBytes = 768 << 20
     /// The interval at which the node looks for partitions whose deleted data is worth a compaction, in ticks.
     var reclaimTicks = 1000
+    /// The number of adjacent collected rows that are compacted even in a busy partition. Skipping them takes about 4 ms.
+    var clearedRowsToCompact = 10_000
     /// The least amount of such data in a partition.
     var reclaimBytes = 8 << 20
     /// How long a read is retried across leader changes, in ticks.

@@ -330,6 +330,7 @@ extension EntryApplier {
             if start.scope == .records { facts.recordSweep = next } else { facts.sweep = next }
             if start.scope != .records, next == nil { try trimTimeline() }
             garbage.collectedBytes += sweep.removedBytes
+            if let run = sweep.clearedRun { clearedRuns.add(run) }
             for row in sweep.removed { batch.delete(row) }
             for key in sweep.vanished {
                 noteRemoval(of: key[...])

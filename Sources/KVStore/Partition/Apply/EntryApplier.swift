@@ -33,6 +33,7 @@ struct EntryApplier {
     var emptyRanges = EmptyRanges()
     var recentCounts = RecentCounts()
     var garbage = GarbageCounts()
+    var clearedRuns = ClearedRuns()
     var batch = WriteBatch()
     var replacedValues = ReplacedValues()
     /// The batch's additions that have a running sum, by key and timestamp.
