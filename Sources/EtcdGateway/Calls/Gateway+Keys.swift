@@ -7,6 +7,12 @@ extension Gateway {
         let request = try body.read { try RangeRequest(&$0) }
         try Step.range(request).validate()
         let view = try await open(call, for: [.read]).view
+        if request.span.isOneKey, request.revision == nil, request.content == .values {
+            let (record, revision) = try await view.record(of: request.span.key)
+            let holding = Holding(view)
+            let found = try RangeResult(ofOneKey: record, request, holding, ownRevision: .max)
+            return Reply(answer: found.answer(after: header(revision)), memory: holding.memory)
+        }
         return try await view.read(at: request.revision) { source, revision in
             guard let snapshot = source.snapshot else { preconditionFailure("a read must have a snapshot") }
             var reader = RangeReader(request: request, source: source, holding: Holding(view))

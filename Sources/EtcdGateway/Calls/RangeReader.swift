@@ -22,6 +22,16 @@ struct RangeResult {
     }
 }
 
+extension RangeResult {
+    init(ofOneKey record: KeyRecord?, _ request: RangeRequest, _ holding: Holding, ownRevision: Timestamp) throws {
+        self.init()
+        guard let record else { return }
+        try holding.add([record])
+        count = 1
+        if !request.onlyCounts, request.admits(record, in: ownRevision) { records = [record] }
+    }
+}
+
 /// Reads a range, alone or in a transaction. In the order of keys it reads only what it returns, and counts the rest.
 struct RangeReader {
     /// Go's client takes up to 2 GiB.
@@ -40,16 +50,12 @@ struct RangeReader {
     var mayStream = false
 
     func read() async throws -> RangeResult {
-        if request.span.isOneKey { return try await readOneKey() }
+        if request.span.isOneKey {
+            let record = try await source.get(request.span.key, request.content)
+            return try RangeResult(ofOneKey: record, request, holding, ownRevision: ownRevision)
+        }
         if request.onlyCounts { return RangeResult(count: try await source.count(request.span.selection)) }
         return request.isInKeyOrder && !request.hasFilters ? try await readInOrder() : try await readSorted()
-    }
-
-    private func readOneKey() async throws -> RangeResult {
-        guard let record = try await source.get(request.span.key, request.content) else { return RangeResult() }
-        try holding.add([record])
-        guard !request.onlyCounts, request.admits(record, in: ownRevision) else { return RangeResult(count: 1) }
-        return RangeResult(records: [record], count: 1)
     }
 
     private func readInOrder() async throws -> RangeResult {

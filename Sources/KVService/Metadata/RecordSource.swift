@@ -91,6 +91,16 @@ extension NamespaceView {
         }
     }
 
+    /// Reads one key of the present revision.
+    package func record(of key: [UInt8]) async throws -> (record: KeyRecord?, revision: Timestamp) {
+        let row = try scope.stored(key)
+        return try await keys.admitted(reading: 1) {
+            let present = try await self.present(prefetching: [row])
+            let entry = if let known = present.prefetched[row] { known } else { try await present.snapshot.get(row) }
+            return (try entry.map { try KeyRecord(key: key, $0) }, present.revision)
+        }
+    }
+
     /// Continues a ``read(at:_:)``. A compaction in between does not end it, because the store still retains the snapshot.
     package func continueReading<Value>(
         _ snapshot: Snapshot,

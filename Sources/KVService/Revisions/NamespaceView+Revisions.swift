@@ -4,6 +4,8 @@ package import KVStore
 package struct Present: Sendable {
     package let snapshot: Snapshot
     package let revision: Timestamp
+    /// The stored keys that were read with it, unless their values are large. Never iterated.
+    var prefetched: [[UInt8]: StoredEntry?] = [:]
 }
 
 /// A revision that is below the compaction floor, or from before a restore or recovery.
@@ -23,11 +25,23 @@ package struct FutureRevisionError: Error, Hashable {}
 ///     commit R ─────────── safe point ─────────── next commit
 ///                                                ▲ a read at R takes place here
 extension NamespaceView {
-    package func present() async throws -> Present {
-        try await runtime.revisions.share {
+    package func present() async throws -> Present { try await present(prefetching: []) }
+
+    /// - Parameter keys: Stored keys. Those of concurrent callers are read in one request.
+    func present(prefetching keys: [[UInt8]]) async throws -> Present {
+        try await runtime.revisions.share(keys: keys) { keys in
             let snapshot = try await database.snapshot()
             try await confirmExists()
-            return Present(snapshot: snapshot, revision: try await revision(at: snapshot.timestamp))
+            var present = Present(snapshot: snapshot, revision: try await revision(at: snapshot.timestamp))
+            // A key that cannot be read must fail only its own caller, who reads it again.
+            guard keys.count > 1, database.level >= 6,
+                let entries = try? await snapshot.get(keys, valueBytes: ServiceLimits.requestBytes)
+            else { return present }
+            present.prefetched.reserveCapacity(keys.count)
+            for (key, entry) in zip(keys, entries) where entry?.omittedBytes ?? 0 == 0 {
+                present.prefetched[key] = .some(entry)
+            }
+            return present
         }
     }
 

@@ -8,11 +8,12 @@ final class RevisionReader: Sendable {
 
     private enum Signal {
         case finished(Result<Present, any Error>)
-        case lead(others: [Caller])
+        case lead(others: [Caller], keys: [[UInt8]])
     }
 
     private struct State {
         var queue: [Caller] = []
+        var keys: [[UInt8]] = []
         var isReading = false
         var since: Timestamp?
         var isPrepared = false
@@ -34,32 +35,34 @@ final class RevisionReader: Sendable {
         set { state.withLock { $0.isPrepared = newValue } }
     }
 
-    func share(_ read: () async throws -> Present) async throws -> Present {
+    /// - Parameter read: Gets the keys of all callers in the batch.
+    func share(keys: [[UInt8]], _ read: ([[UInt8]]) async throws -> Present) async throws -> Present {
         let signal = await withCheckedContinuation { (caller: Caller) in
             let immediate: Signal? = state.withLock { state in
-                guard exchange(&state.isReading, with: true) else { return .lead(others: []) }
+                guard exchange(&state.isReading, with: true) else { return .lead(others: [], keys: keys) }
                 guard state.queue.count < Self.maxQueued else {
                     return .finished(.failure(TransactionError.overloaded))
                 }
                 state.queue.append(caller)
+                state.keys += keys
                 return nil
             }
             if let immediate { caller.resume(returning: immediate) }
         }
         switch signal {
         case .finished(let result): return try result.get()
-        case .lead(let others): return try await lead(others, read).get()
+        case .lead(let others, let keys): return try await lead(others) { try await read(keys) }.get()
         }
     }
 
     private func lead(_ others: [Caller], _ read: () async throws -> Present) async -> Result<Present, any Error> {
         let result: Result<Present, any Error>
         do { result = .success(try await ReadScope.outside(read)) } catch { result = .failure(error) }
-        let next = state.withLock { state in
+        let (next, keys) = state.withLock { state in
             state.isReading = !state.queue.isEmpty
-            return exchange(&state.queue, with: [])
+            return (exchange(&state.queue, with: []), exchange(&state.keys, with: []))
         }
-        next.first?.resume(returning: .lead(others: Array(next.dropFirst())))
+        next.first?.resume(returning: .lead(others: Array(next.dropFirst()), keys: keys))
         for caller in others { caller.resume(returning: .finished(result)) }
         return result
     }

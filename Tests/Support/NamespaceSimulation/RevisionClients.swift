@@ -97,6 +97,25 @@ final class RevisionClients: Sendable {
         let present = try await present(of: view)
         _ = try await records(of: view, at: present.revision, present)
         _ = try await records(of: view, at: pastRevision(upTo: present), present)
+        if connection.percent(25) { try await readSingleKeys(view) }
+    }
+
+    /// Concurrent reads share one request.
+    private func readSingleKeys(_ view: NamespaceView) async throws {
+        let before = latest
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            for key in Self.keys {
+                group.addTask { [self] in
+                    let (record, revision) = try await view.record(of: key)
+                    note(revision, after: before)
+                    let all = try await records(of: view, at: revision, view.present())
+                    if record != all.first(where: { $0.key == key }) {
+                        connection.cluster.fail("a read of one key differs from its revision \(revision)")
+                    }
+                }
+            }
+            try await group.waitForAll()
+        }
     }
 
     private func compact(_ view: NamespaceView) async throws {
