@@ -2,20 +2,19 @@
 
 The tests build on each other. During each of the first ones, a node is killed and the namespace splits. Until the
 restore, a writer changes one ConfigMap through both API servers, and one watch must report each acknowledged write
-once, in order. No node's resident memory may ever reach 2 GB.
+once, in order. Each node's memory is capped at 2 GB.
 """
 
 import concurrent.futures
 import contextlib
 import itertools
-import pathlib
 import random
 import re
 import threading
 import time
 
 import pytest
-from harness import eventually, say
+from harness import eventually, memory, say
 
 from .control_plane import ControlPlane, Watch, names
 from .generator import encoded
@@ -43,17 +42,16 @@ def in_parallel(function, items):
         list(pool.map(function, items))
 
 
-def check_memory(node):
-    status = pathlib.Path(f"/proc/{node.process.pid}/status").read_text()
-    peak = 1024 * int(re.search(r"VmHWM:\s+(\d+)", status)[1])
-    say(f"node {node.id} has used at most {peak / 1e6:,.0f} MB")
-    assert peak < MEMORY_BYTES
-
-
 class Store(Gala):
     def __init__(self, host, retention):
         super().__init__(host, tls=True, settings={"store": {"retentionSeconds": retention}})
         self.id, _ = self.create("kubernetes")
+
+    def configure(self, name):
+        cluster = super().configure(name)
+        for node in cluster:
+            memory.cap(node, MEMORY_BYTES)
+        return cluster
 
     def flags(self):
         key = self.api_key("kubernetes")["id"]
@@ -68,7 +66,7 @@ class Store(Gala):
 
         def inject():
             time.sleep(0.5)
-            check_memory(self.cluster[id])
+            memory.expect_peak_below(self.cluster[id], MEMORY_BYTES)
             self.cluster[id].kill()
             time.sleep(2)
             self.cluster[id].start()
@@ -243,7 +241,7 @@ def test_running_api_servers_follow_a_restore(host, store, plane, options):
     lost = plane.must("POST", CONFIG_MAPS, named("lost"))
     eventually(lambda: caches_have("lost") == {True}, "both caches have a write that the backup lacks")
     for node in store.cluster:
-        check_memory(node)
+        memory.expect_peak_below(node, MEMORY_BYTES)
     store.cluster.kill()
 
     store.cluster = store.configure("restored").start("--bootstrap", "--restore", probe="/livez")
@@ -261,5 +259,5 @@ def test_running_api_servers_follow_a_restore(host, store, plane, options):
         expect_secrets(server, secret_names(options))
     scale(plane, "web", 5)
     for node in store.cluster:
-        check_memory(node)
+        memory.expect_peak_below(node, MEMORY_BYTES)
     store.cluster.galactl("verify")

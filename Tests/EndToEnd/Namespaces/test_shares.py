@@ -1,14 +1,13 @@
 """For each pool of a node, one namespace takes all that it can, and gets an error that names the limit.
 
-Meanwhile another namespace's requests, and gifts, succeed on that node at their first attempt. No node's resident
-memory ever reaches 2 GB.
+Meanwhile another namespace's requests, and gifts, succeed on that node at their first attempt. Each node's memory is
+capped at 2 GB.
 """
 
 import contextlib
 import http.client
 import itertools
 import json
-import pathlib
 import re
 import resource
 import socket
@@ -16,7 +15,7 @@ import time
 import uuid
 
 import pytest
-from harness import gift, say, wait_for
+from harness import gift, memory, say, wait_for
 
 from .application import Application, encoded
 
@@ -74,6 +73,13 @@ def settings(options):
     return {"http": {"connections": options.connections}}
 
 
+@pytest.fixture(scope="session", autouse=True)
+def capped_nodes(cluster):
+    for node in cluster:
+        memory.cap(node, MAX_NODE_BYTES)
+        node.restart()
+
+
 @pytest.fixture(scope="session")
 def give(client):
     user = client.sign_up("ada")
@@ -96,10 +102,7 @@ def greedy(cluster, neighbour, give, request):
     yield app
     wait_for(lambda: not any(map(app.metric, ["waiters", "connections", "held_bytes"])), "the shares are returned", 45)
     for node in cluster:
-        status = pathlib.Path(f"/proc/{node.process.pid}/status").read_text()
-        peak = int(re.search(r"VmHWM:\s+(\d+)", status)[1]) * 1024
-        say(f"node {node.id} has used at most {peak >> 20} MiB")
-        assert peak < MAX_NODE_BYTES
+        memory.expect_peak_below(node, MAX_NODE_BYTES)
 
 
 @pytest.fixture
