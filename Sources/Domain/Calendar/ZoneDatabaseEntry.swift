@@ -9,7 +9,7 @@ enum ZoneDatabaseEntry: Sendable {
 
     /// Fails if neither the installed nor the built-in database has the name.
     init?(_ name: String) {
-        // The built-in database replaces a stub at startup. Without this reference to it, a static link would omit it.
+        // Foundation installs its built-in database at startup. Without this reference, a static link would omit it.
         precondition(!Self.builtInVersion.isEmpty, "the time zone database is linked")
         guard
             let entry = ZoneDatabase.current?.zones[name].map(Self.file) ?? TimeZone(identifier: name).map(Self.builtIn)

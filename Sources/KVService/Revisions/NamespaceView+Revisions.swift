@@ -33,7 +33,7 @@ extension NamespaceView {
             let snapshot = try await database.snapshot()
             try await confirmExists()
             var present = Present(snapshot: snapshot, revision: try await revision(at: snapshot.timestamp))
-            // A key that cannot be read must fail only its own caller, who reads it again.
+            // A key that cannot be read must fail only its own caller, which reads it again.
             guard keys.count > 1, database.level >= 6,
                 let entries = try? await snapshot.get(keys, valueBytes: ServiceLimits.requestBytes)
             else { return present }
