@@ -36,7 +36,7 @@ final class Transport: MessageNetwork, Sendable {
         var gauges: [Route: QueueGauge] = [:]
         for peer in peers.keys {
             for traffic in TrafficClass.allCases {
-                gauges[Route(peer: peer, traffic: traffic)] = QueueGauge(limit: options.queueBytes)
+                gauges[Route(peer: peer, traffic: traffic)] = QueueGauge(limit: options.queueLimit(of: traffic))
             }
         }
         self.gauges = gauges

@@ -158,7 +158,7 @@ final class TransportCore: @unchecked Sendable {
                     peer,
                     traffic,
                     on: eventLoop,
-                    gauge: QueueGauge(limit: options.queueBytes),
+                    gauge: QueueGauge(limit: options.queueLimit(of: traffic)),
                     options: options,
                     entropy: entropy,
                     counters: counters

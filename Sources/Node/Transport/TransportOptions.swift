@@ -1,4 +1,5 @@
 public import GalaCertificates
+internal import KVStore
 
 /// A node's host and port.
 public struct NodeAddress: Hashable, Sendable, CustomStringConvertible {
@@ -51,7 +52,8 @@ public struct TransportOptions: Hashable, Sendable {
     public var stallTimeout = Duration.seconds(5)
     /// The initial and maximum reconnect delay. Each delay is jittered to 50–100% of its value.
     public var backoff = Duration.milliseconds(50)...Duration.seconds(2)
-    /// Maximum queued bytes per peer and traffic class. Further messages are dropped.
+    /// Maximum queued bytes per peer and traffic class, or eight times that for large requests and responses. Further
+    /// messages are dropped.
     public var queueBytes = 32 << 20
     /// Maximum incoming connections.
     public var maxConnections = 256
@@ -60,4 +62,9 @@ public struct TransportOptions: Hashable, Sendable {
 
     /// Creates the default options.
     public init() {}
+}
+
+extension TransportOptions {
+    /// The responses to one namespace's reads in progress must not displace those of others.
+    func queueLimit(of traffic: TrafficClass) -> Int { traffic == .requests ? 8 * queueBytes : queueBytes }
 }

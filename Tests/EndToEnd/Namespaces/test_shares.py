@@ -95,7 +95,7 @@ def neighbour(cluster):
 
 @pytest.fixture
 def greedy(cluster, neighbour, give, request):
-    app = Tenant.create(cluster, request.node.name.removeprefix("test_").replace("_", "-"))
+    app = Tenant.create(cluster, "-".join(re.findall("[a-z0-9]+", request.node.name)[1:]))
     app.call("PUT", "/kv/small", b"1")
     # The node throttles applications for five seconds after the site was last in use, which would hide the pools.
     time.sleep(6)
@@ -147,7 +147,10 @@ def test_connections(greedy, neighbour, give, stack, options):
     expect_service(neighbour, give)
 
 
-def test_memory(greedy, neighbour, give, stack):
+@pytest.mark.parametrize("node", [1, 2])
+def test_memory(monkeypatch, greedy, neighbour, give, stack, node):
+    """At least one of the nodes has to fetch the values from another."""
+    monkeypatch.setattr(Tenant, "node", node)
     for number in range(3):
         greedy.call("PUT", f"/kv/large/{number}", bytes(1 << 20))
     _, refusal = greedy.occupy(stack, 400, "/kv?prefix=large/")

@@ -166,7 +166,7 @@ extension PartitionRequest {
         }
     }
 
-    fileprivate var readsNamespace: Bool {
+    var readsNamespace: Bool {
         switch self {
         case .scan(let range, _, _): range.lower.first == KeySpace.namespaces
         case .read(let keys, _, _, _): keys.first?.first == KeySpace.namespaces

@@ -14,6 +14,8 @@ final class LeaderRequest {
     let isForTimestamps: Bool
     /// Whether this is a read or scan, which can carry a ``ReadWitness``.
     let isRead: Bool
+    /// An application's reads may queue behind its own large ones, and each copy would add to that queue.
+    let minResendFactor: Int
     /// Whether the request is needed to finish a transaction in progress.
     let endsTransaction: Bool
     /// Whether a client waits for the request, and would rather hear of full disks than wait for space.
@@ -68,6 +70,7 @@ final class LeaderRequest {
             case .changes(let changes): changes.findsBounds
             default: false
             }
+        minResendFactor = request.readsNamespace ? 4 : 1
         endsTransaction = request.endsTransaction
         failsOnFullDisks =
             switch request {
@@ -151,7 +154,7 @@ extension Transactions {
                 let request = try send.request()
                 return serve(request, of: send.partition, from: leader, for: .send(send, trial: trial))
             }
-            setAlarm(options.resendTicks * min(trial, Self.maxResendFactor), send)
+            setAlarm(options.resendTicks * max(send.minResendFactor, min(trial, Self.maxResendFactor)), send)
             let bytes = try send.encoded()
             let witness = send.isRead && loop.level >= .readWitnesses ? loop.store.witness(for: send.partition) : nil
             loop.ask(
@@ -175,7 +178,9 @@ extension Transactions {
 
     /// Handles the response to one copy. Nil means that the copy's outcome will never be known.
     func handleResponse(_ send: LeaderRequest, trial: Int, _ response: PartitionResponse?) {
-        guard !send.isOver, send.trial == trial else { return }
+        // Any copy of a read has a valid result. Without it, reads that take longer than the resend interval would
+        // never finish.
+        guard !send.isOver, send.trial == trial || response?.isReadResult == true else { return }
         switch response {
         case nil:
             send.isCertain = false
@@ -252,6 +257,15 @@ extension Transactions {
             guard let send = sends[number], send.partition == partition, send.sentTo != leader else { continue }
             if send.sentTo != nil { send.isCertain = false }
             trySend(send)
+        }
+    }
+}
+
+extension PartitionResponse {
+    fileprivate var isReadResult: Bool {
+        switch self {
+        case .entries, .page, .bounds: true
+        default: false
         }
     }
 }
