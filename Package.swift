@@ -469,8 +469,14 @@ enum Build: String {
         let libraries = [
             "CoreFoundation", "_FoundationICU", "_FoundationCShims", "_FoundationCollections", "swiftSynchronization",
         ]
-        return [.unsafeFlags(["-static-stdlib"] + libraries.map { "-l\($0)" })]
+        return [.unsafeFlags(["-static-stdlib"] + libraries.map { "-l\($0)" } + staticRocksDB)]
     }
+
+    /// pkg-config and the module map name the shared library, so lld has to ignore it. See decision 23.
+    private static let staticRocksDB = [
+        "-Xlinker", "--remap-inputs=*/librocksdb.so=/dev/null", "-l:librocksdb.a", "-lbz2", "-llz4", "-lsnappy", "-lz",
+        "-lzstd", "-lstdc++", "-lm",
+    ]
 }
 
 extension Package.Dependency {

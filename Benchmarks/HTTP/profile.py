@@ -30,7 +30,7 @@ LAYERS = [
     ("kernel: threads and time", KERNEL, r"sched|futex|switch|hrtimer|wake|idle|rcu|clock|timer|ttwu|enqueue|dequeue|pick_next|update_"),
     ("kernel: memory", KERNEL, r"page|mm_|vma|clear_|fault|memcg|alloc|slab|kmem|copy_"),
     ("kernel: the rest", KERNEL, r""),
-    ("RocksDB", r"librocksdb", r""),
+    ("RocksDB", r"", r"rocksdb"),
     ("TLS", r"", r"aes_|gcm|GHASH|SSL_|ssl_|bssl|CRYPTO_|EVP_|sha256|sha512|chacha|CNIOBoringSSL|NIOSSL|x25519|ecp_"),
     ("allocator", r"libc\.so", r"alloc|free|_int_|chunk|tcache|arena"),
     ("copying and comparing memory", r"", r"memcpy|memmove|memset|memcmp|strlen"),

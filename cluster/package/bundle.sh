@@ -3,8 +3,8 @@
 #
 # Adds to the package's source tree the shared libraries that a later Debian release may lack, with their licences:
 #
-#   - those that a program links by a soname with a minor version, such as librocksdb.so.7.8. Such a soname changes with
-#     each upstream release;
+#   - those that a program links by a soname with a minor version, such as libcmark.so.0.30.2. Except for libbz2's,
+#     such a soname changes with each upstream release;
 #   - those that no Debian package owns, such as the Swift runtime unless it is linked statically.
 #
 # All others stay dependencies, and get Debian's security updates. Debian 13 renamed some of their packages, such as
@@ -17,20 +17,25 @@ owner() {
     { dpkg-query --search "$1" "${1#/usr}" 2>/dev/null || true; } | sed -n '1s/: .*//p'
 }
 
+# credit NAME PACKAGE: records the source and the licence of a library.
+credit() {
+    source=$(dpkg-query --show --showformat '${source:Package} (= ${source:Version})' "$2")
+    echo "$source" >>built-using
+    {
+        printf '\n%79s\n' '' | tr ' ' -
+        printf '%s\n\n' "$1, from Debian's source package $source"
+        cat "/usr/share/doc/${2%:*}/copyright"
+    } >>debian/copyright
+}
+
 linked=$(patchelf --print-needed programs/*)
 mkdir libraries
-touch built-using
+[[ $linked == *librocksdb* ]] || credit "RocksDB, which is linked statically" librocksdb-dev
 ldd programs/* | awk '$2 == "=>" { print $1, $3 }' | sort -u | while read -r soname path; do
     package=$(owner "$(realpath "$path")")
     if [ -n "$package" ]; then
-        if [[ $soname != *.so.*.* ]] || ! grep -qxF "$soname" <<<"$linked"; then continue; fi
-        source=$(dpkg-query --show --showformat '${source:Package} (= ${source:Version})' "$package")
-        echo "$source" >>built-using
-        {
-            printf '\n%79s\n' '' | tr ' ' -
-            printf '%s\n\n' "/usr/lib/gala/$soname, from Debian's source package $source"
-            cat "/usr/share/doc/${package%:*}/copyright"
-        } >>debian/copyright
+        if [[ $soname != *.so.*.* || $soname == libbz2.* ]] || ! grep -qxF "$soname" <<<"$linked"; then continue; fi
+        credit "/usr/lib/gala/$soname" "$package"
     fi
     install -m 644 "$path" "libraries/$soname"
 done
