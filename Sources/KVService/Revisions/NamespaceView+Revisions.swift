@@ -6,6 +6,17 @@ package struct Present: Sendable {
     package let revision: Timestamp
     /// The stored keys that were read with it, unless their values are large. Never iterated.
     var prefetched: [[UInt8]: StoredEntry?] = [:]
+
+    func prefetching(_ keys: [[UInt8]]) async -> Present {
+        // A key that cannot be read must fail only its own caller, which reads it again.
+        guard let entries = try? await snapshot.get(keys, valueBytes: ServiceLimits.requestBytes) else { return self }
+        var present = self
+        present.prefetched.reserveCapacity(keys.count)
+        for (key, entry) in zip(keys, entries) where entry?.omittedBytes ?? 0 == 0 {
+            present.prefetched[key] = .some(entry)
+        }
+        return present
+    }
 }
 
 /// A revision that is below the compaction floor, or from before a restore or recovery.
@@ -29,19 +40,11 @@ extension NamespaceView {
 
     /// - Parameter keys: Stored keys. Those of concurrent callers are read in one request.
     func present(prefetching keys: [[UInt8]]) async throws -> Present {
-        try await runtime.revisions.share(keys: keys) { keys in
+        // Below level 6, a partition would send whole values.
+        try await runtime.revisions.share(keys: database.level >= 6 ? keys : []) {
             let snapshot = try await database.snapshot()
             try await confirmExists()
-            var present = Present(snapshot: snapshot, revision: try await revision(at: snapshot.timestamp))
-            // A key that cannot be read must fail only its own caller, which reads it again.
-            guard keys.count > 1, database.level >= 6,
-                let entries = try? await snapshot.get(keys, valueBytes: ServiceLimits.requestBytes)
-            else { return present }
-            present.prefetched.reserveCapacity(keys.count)
-            for (key, entry) in zip(keys, entries) where entry?.omittedBytes ?? 0 == 0 {
-                present.prefetched[key] = .some(entry)
-            }
-            return present
+            return Present(snapshot: snapshot, revision: try await revision(at: snapshot.timestamp))
         }
     }
 

@@ -35,8 +35,8 @@ final class RevisionReader: Sendable {
         set { state.withLock { $0.isPrepared = newValue } }
     }
 
-    /// - Parameter read: Gets the keys of all callers in the batch.
-    func share(keys: [[UInt8]], _ read: ([[UInt8]]) async throws -> Present) async throws -> Present {
+    /// - Parameter keys: Stored keys to prefetch, together with those of the other callers in the batch.
+    func share(keys: [[UInt8]], _ read: () async throws -> Present) async throws -> Present {
         let signal = await withCheckedContinuation { (caller: Caller) in
             let immediate: Signal? = state.withLock { state in
                 guard exchange(&state.isReading, with: true) else { return .lead(others: [], keys: keys) }
@@ -51,18 +51,23 @@ final class RevisionReader: Sendable {
         }
         switch signal {
         case .finished(let result): return try result.get()
-        case .lead(let others, let keys): return try await lead(others) { try await read(keys) }.get()
+        case .lead(let others, let keys): return try await lead(others, prefetching: keys, read).get()
         }
     }
 
-    private func lead(_ others: [Caller], _ read: () async throws -> Present) async -> Result<Present, any Error> {
-        let result: Result<Present, any Error>
+    private func lead(
+        _ others: [Caller],
+        prefetching keys: [[UInt8]],
+        _ read: () async throws -> Present
+    ) async -> Result<Present, any Error> {
+        var result: Result<Present, any Error>
         do { result = .success(try await ReadScope.outside(read)) } catch { result = .failure(error) }
-        let (next, keys) = state.withLock { state in
+        let (next, nextKeys) = state.withLock { state in
             state.isReading = !state.queue.isEmpty
             return (exchange(&state.queue, with: []), exchange(&state.keys, with: []))
         }
-        next.first?.resume(returning: .lead(others: Array(next.dropFirst()), keys: keys))
+        next.first?.resume(returning: .lead(others: Array(next.dropFirst()), keys: nextKeys))
+        if keys.count > 1, case .success(let present) = result { result = .success(await present.prefetching(keys)) }
         for caller in others { caller.resume(returning: .finished(result)) }
         return result
     }

@@ -36,13 +36,14 @@ public struct Database: Sendable {
         let deadline = backend.now + min(patience, TransactionLimits.longestPatience)
         var attempt = backend.attempt(age: nil)
         var failures = 0
+        var keyFailures = 0
         var contended: [KeyRange] = []
         let scope = ReadScope.of(self)
         while true {
             let transaction = Transaction(
                 backend,
                 attempt: attempt,
-                isLocking: failures >= Self.lockingAfter,
+                isLocking: keyFailures >= Self.lockingAfter,
                 deadline: deadline,
                 permanentKeys: permanentKeys,
                 scope: failures < Self.lockingAfter ? scope : nil
@@ -61,6 +62,8 @@ public struct Database: Sendable {
                 if let range = transaction.rangeToLock(afterConflictOn: key), !contended.contains(range) {
                     contended.append(range)
                 }
+                // Each key's lock takes a round, during which a locked range would hold up its writers.
+                if !contended.contains(where: { $0.contains(key) }) { keyFailures += 1 }
             }
             attempt = backend.attempt(age: attempt.age)
         }

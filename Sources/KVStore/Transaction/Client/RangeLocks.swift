@@ -13,6 +13,7 @@ extension TransactionBackend {
         var rest = range
         while !rest.isEmpty {
             let (unlocked, before, timeout) = (rest, attempt, remaining(until: deadline))
+            guard timeout > .zero else { throw .conflict(key: rest.lower) }
             let part: LockedPart = try await node.transacting(orElse: .stopping) { loop, reply in
                 loop.transactions.lockFirstPart(of: unlocked, before, ticks: loop.ticks(of: timeout), reply: reply)
             }

@@ -62,10 +62,21 @@ public final class Transaction {
         var entries: [StoredEntry?] = []
         for key in keys {
             var entry = changes[key] == nil ? partialValues[HashedKey(key)] : nil
-            if entry == nil { entry = try await get(key) }
+            if entry.map({ $0.sizeBytes < valueBytes }) ?? true {
+                entry = try await get(key)
+                if isLocking { discardLargeValue(of: key, keeping: valueBytes) }
+            }
             entries.append(entry?.truncated(to: valueBytes))
         }
         return entries
+    }
+
+    /// A locking read returns the whole value, for which the caller has reserved no memory.
+    private func discardLargeValue(of key: [UInt8], keeping valueBytes: Int) {
+        let hashed = HashedKey(key)
+        guard let part = readValues[hashed]??.truncated(to: valueBytes), part.omittedBytes > 16 << 10 else { return }
+        partialValues[hashed] = part
+        readValues.removeValue(forKey: hashed)
     }
 
     /// Like ``Snapshot/expect(_:)``. A key enters the read set only when it is read.
@@ -228,13 +239,14 @@ public final class Transaction {
     /// Returns the scanned range that a conflict on `key` has invalidated, if later attempts should lock it.
     ///
     /// The domain's ranges are not locked, so that no scan delays a donation. Neither is a range into which the
-    /// transaction puts a key, as a lock's waiter does: its rivals do the same, and one of them commits in every round,
-    /// whereas their shared locks would block each other.
+    /// transaction only puts keys, as a lock's waiter does: its rivals do the same, and one of them commits in every
+    /// round, whereas their shared locks would block each other.
     func rangeToLock(afterConflictOn key: [UInt8]) -> KeyRange? {
         guard hasScanned, key.first != KeySpace.domain, let range = ranges.first(where: { $0.contains(key) }) else {
             return nil
         }
-        return changes.ordered.contains { $0.kind != .delete && range.contains($0.key) } ? nil : range
+        let own = changes.ordered.filter { range.contains($0.key) }
+        return own.isEmpty || own.contains { $0.kind == .delete } ? range : nil
     }
 
     func lock(_ range: KeyRange) async throws(TransactionError) {
@@ -313,6 +325,7 @@ public final class Transaction {
         if isLocking {
             if let lockFailure { throw lockFailure }
             do throws(TransactionError) {
+                guard backend.remaining(until: deadline) > .zero else { throw .conflict(key: key) }
                 entry = try await backend.readLocking(key, &attempt, patience: backend.remaining(until: deadline))
             } catch {
                 lockFailure = error
