@@ -1,0 +1,66 @@
+import TestAssertions
+import Testing
+
+@testable import KVStore
+
+@Suite struct ContentionTests {
+    private static let range = KeyRange([KeySpace.namespaces, 1], [KeySpace.namespaces, 2])
+    private static let busy = range.lower + [0]
+    private static let others = (0..<200).map { [KeySpace.namespaces, 3, $0] }
+
+    /// Runs a transaction whose first attempts conflict on the busy key, and returns the last attempt's locks.
+    private static func contended(
+        _ database: Database,
+        timeout: Duration = .seconds(5),
+        _ read: (Transaction) async throws -> Void
+    ) async throws -> [[UInt8]] {
+        var attempts = 0
+        return try await database.transact(patience: timeout) { transaction in
+            try await read(transaction)
+            attempts += 1
+            if attempts <= Database.lockingAfter { _ = try await database.transact { $0.put([1], at: busy) } }
+            transaction.delete(busy)
+            return transaction.attempt.locked
+        }.value
+    }
+
+    @Test func conflictsInARangeLockOnlyThatRange() throws {
+        let cluster = try MeteredCluster()
+        let database = Database(cluster)
+        try cluster.run {
+            let locked = try await Self.contended(database) { transaction in
+                _ = try await transaction.get(Self.others, valueBytes: 0)
+                _ = try await transaction.scan(Self.range, limit: 10)
+            }
+            expect(locked == [Self.range.lower])
+        }
+    }
+
+    @Test func noLockIsTakenAfterTheDeadline() throws {
+        let cluster = try MeteredCluster()
+        let database = Database(cluster)
+        try cluster.run {
+            await #expect(throws: TransactionError.conflict(key: Self.others[0])) {
+                try await Self.contended(database, timeout: .seconds(1)) { transaction in
+                    _ = try await transaction.get(Self.busy)
+                    if !transaction.attempt.locked.isEmpty { await cluster.sleep(.seconds(1)) }
+                    _ = try await transaction.get(Self.others[0])
+                }
+            }
+        }
+    }
+
+    @Test func aLockedValueThatWasNotKeptIsReadAgain() throws {
+        let cluster = try MeteredCluster()
+        let database = Database(cluster)
+        let (key, value) = (Self.others[0], [UInt8](repeating: 7, count: 20_000))
+        try cluster.run {
+            _ = try await database.transact { $0.put(value, at: key) }
+            let locked = try await Self.contended(database) { transaction in
+                expect(try await transaction.get([key, Self.busy], valueBytes: 1)[0]?.content == .bytes([7]))
+                expect(try await transaction.bytes(key) == value)
+            }
+            expect(locked == [key, Self.busy, key])
+        }
+    }
+}
