@@ -13,7 +13,7 @@ extension Accounts {
         return try await services.database.transact { txn in
             let credentials = try await Self.credentials(user, txn)
             if try await !txn.isBlocked(user) {
-                try await record(.adminBlocked, ifAdmin: user, actor, txn)
+                try await record(ifAdmin: .adminBlocked, ifOwner: .ownerBlocked, user, actor, txn)
                 try await txn.save(UserBlock(user, by: actor.user, since: txn.now()), replacing: nil)
                 try await txn.sweepRights(of: .user(user), at: services.now)
             }
@@ -28,7 +28,7 @@ extension Accounts {
         try actor.require(.admin)
         _ = try await services.database.transact { txn in
             if try await txn.isBlocked(user) {
-                try await record(.adminUnblocked, ifAdmin: user, actor, txn)
+                try await record(ifAdmin: .adminUnblocked, ifOwner: .ownerUnblocked, user, actor, txn)
                 try await txn.removeBlock(of: user)
                 return try await txn.sweepRights(of: .user(user), at: services.now)
             }
@@ -36,10 +36,18 @@ extension Accounts {
         }
     }
 
-    private func record(_ action: SensitiveAction, ifAdmin id: UserID, _ actor: Actor, _ txn: Transaction) async throws
-    {
-        guard try await txn.user(id)?.roles.contains(.admin) == true else { return }
-        try await services.recordSensitive(action, by: actor.user, subject: id.rawValue, in: txn)
+    private func record(
+        ifAdmin: SensitiveAction,
+        ifOwner: SensitiveAction,
+        _ id: UserID,
+        _ actor: Actor,
+        _ txn: Transaction
+    ) async throws {
+        if try await txn.user(id)?.roles.contains(.admin) == true {
+            return try await services.recordSensitive(ifAdmin, by: actor.user, subject: id.rawValue, in: txn)
+        }
+        guard try await txn.memberships(of: id).contains(where: { $0.role == .owner }) else { return }
+        try await services.recordSensitive(ifOwner, by: actor.user, subject: id.rawValue, in: txn)
     }
 
     package func isBlocked(_ user: UserID) async throws -> Bool {

@@ -73,9 +73,11 @@ package struct SensitiveAction: Sendable {
         return Self("user-roles-set", "set a user's roles to \(new.names.joined(separator: ", "))", mails: announcement)
     }
 
-    /// A blocked admin gets no announcements, so a block could hide another action from them.
+    /// A blocked admin or owner gets no announcements, so a block could hide another action from them.
     static let adminBlocked = Self("user-blocked", "blocked an admin", mails: .adminBlocked)
     static let adminUnblocked = Self("user-unblocked", "unblocked an admin", mails: .adminUnblocked)
+    static let ownerBlocked = Self("user-blocked", "blocked an organization's owner")
+    static let ownerUnblocked = Self("user-unblocked", "unblocked an organization's owner")
 
     static func roleSet(_ role: OrganizationRole) -> Self {
         Self("member-role-set", "gave the role \(role.title) to a member")

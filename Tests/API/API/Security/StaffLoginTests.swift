@@ -81,6 +81,25 @@ import Testing
         }
     }
 
+    @Test func blockingAnOwnerIsSensitiveButBlockingADonorIsNot() async throws {
+        try await StaffScene.run { scene in
+            let olga = try await Self.charity(scene).owner
+            let (ada, dan) = (try await scene.client.user("ada"), try await scene.client.user("dan"))
+            try await scene.promote(ada)
+            let old = try await scene.signIn(ada).user
+            scene.wait(minutes: 15)
+            let recent = try await scene.signIn(ada).user
+            for step in ["block", "unblock"] {
+                let before = try await scene.log().count
+                try await scene.must("POST /users/\(dan.id)/\(step)", as: old)
+                expect(try await scene.send("POST /users/\(olga.id)/\(step)", as: old).code == "recent-login-needed")
+                try await scene.must("POST /users/\(olga.id)/\(step)", as: recent)
+                let log = try await scene.log()
+                #expect(log.count == before + 1 && log.first?["action"].string == "user-\(step)ed")
+            }
+        }
+    }
+
     @Test func aPromotionIsMailedAndApprovesNoPayoutForADay() async throws {
         try await StaffScene.run { scene in
             var (ada, second) = (try await scene.client.user("ada"), try await scene.client.user("second"))
