@@ -1,4 +1,4 @@
-package import DomainCore
+internal import DomainCore
 
 extension AttachmentsCapability: CarryOverProvider {
     package static let droppedTables = ["attachments", "attachment-parts", "unbound-attachments"]

@@ -1,4 +1,4 @@
-package import DomainCore
+internal import DomainCore
 
 extension DispatchCapability: CarryOverProvider {
     package static let tablesToSetUpAgain = [

@@ -1,4 +1,4 @@
-package import DomainCore
+internal import DomainCore
 
 extension DonationsCapability: CarryOverProvider {
     package static let tablesToSetUpAgain = ["matching-pledges": "matching pledges"]

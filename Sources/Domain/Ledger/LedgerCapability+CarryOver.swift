@@ -1,4 +1,4 @@
-package import DomainCore
+internal import DomainCore
 
 extension LedgerCapability: CarryOverProvider {
     package static let droppedTables = ["ledger-balances", "ledger-entries", "ledger-holds", "ledger-transfers"]

@@ -1,4 +1,4 @@
-package import DomainCore
+internal import DomainCore
 
 extension MeetingsCapability: CarryOverProvider {
     package static let tablesToSetUpAgain = ["calendar-feeds": "calendar subscriptions", "meetings": "meetings"]

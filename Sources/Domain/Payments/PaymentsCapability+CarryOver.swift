@@ -1,4 +1,4 @@
-package import DomainCore
+internal import DomainCore
 
 extension PaymentsCapability: CarryOverProvider {
     package static let droppedTables = [

@@ -1,4 +1,4 @@
-package import DomainCore
+internal import DomainCore
 
 extension RecurringGiftsCapability: CarryOverProvider {
     package static let tablesToSetUpAgain = ["recurring-gifts": "recurring gifts"]

@@ -1,4 +1,4 @@
-package import DomainCore
+internal import DomainCore
 
 extension ReportsCapability: CarryOverProvider {
     package static let tablesToSetUpAgain = [

@@ -1,4 +1,4 @@
-package import DomainCore
+internal import DomainCore
 
 extension SupportCapability: CarryOverProvider {
     package static let tablesToSetUpAgain = ["support-teams": "support teams"]

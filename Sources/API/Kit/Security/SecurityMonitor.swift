@@ -3,7 +3,7 @@ internal import DomainAccounts
 internal import DomainCore
 package import Logging
 internal import NIOConcurrencyHelpers
-package import ServiceLifecycle
+internal import ServiceLifecycle
 
 /// Writes a node's security events to its JSON log, and stores those that have no transaction of their own.
 ///
