@@ -18,7 +18,7 @@ extension ModelBackend {
         let deposit = Deposit(
             DepositID(1),
             .init(date: gift.date, reference: nil, gifts: [gift.id]),
-            of: [.init(id: gift.id, date: gift.date, money: gift.money, isSale: false)],
+            of: [.init(id: gift.id, payment: gift.payment, isSale: false)],
             for: gift.organization
         )
         var payout = GatewayPayout("po_sample", gift.money, created: gift.recordedAt)
