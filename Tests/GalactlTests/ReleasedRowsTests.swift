@@ -68,6 +68,7 @@ import Testing
         try await model.addMonthEndRecords()
         try await model.addGiftAidRecords()
         try await model.addDinnerRecords()
+        try await model.addDecisionAndSecurityEntry()
         for index in catalog.declarations where index.index != nil {
             let found = try await IndexDamage(model).isDetected(in: index)
             #expect(found?.missing == true && found?.dangling == true, "\(index.name): \(String(describing: found))")
