@@ -141,7 +141,8 @@ extension CharityYear {
             online.filter(\.isTicket).map { [$0.gross.dollars, ($0.gross - $0.net).dollars] }
         )
         for (name, sum) in [
-            ("refunds", online.sum(\.refunded)), ("statement", online.sum { $0.net - $0.fee } - Self.payout),
+            ("refunds", model.items.filter { !$0.isVoid }.sum(\.refunded)),
+            ("statement", online.sum { $0.net - $0.fee } - Self.payout),
         ] {
             expect(
                 "report \(name)",
