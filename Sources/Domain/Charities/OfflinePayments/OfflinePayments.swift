@@ -2,6 +2,7 @@ internal import DomainAccounts
 internal import DomainCalendar
 package import DomainCore
 internal import DomainDonors
+internal import DomainEvents
 package import DomainTickets
 internal import KVStore
 
@@ -78,8 +79,18 @@ package struct OfflinePayments: Sendable {
         }
     }
 
-    private func find(_ target: Target, for user: UserID, in view: some RecordView) async throws -> RecordedPayment {
+    /// The owner of an event without an organization needs no membership to manage its sales.
+    private func authorize(_ user: UserID, for target: Target, in view: some RecordView) async throws {
+        if case .sales(let id) = target.scope, let event = try await view.event(id), event.organization == nil,
+            event.owner == user, ActingKey.reaches(event.organizationID)
+        {
+            return
+        }
         try await gifts.authorize(user, for: target.organization, in: view)
+    }
+
+    private func find(_ target: Target, for user: UserID, in view: some RecordView) async throws -> RecordedPayment {
+        try await authorize(user, for: target, in: view)
         let found = try await RecordedPayment(target.id, of: target.organization, in: view)
         switch (target.scope, found.purpose) {
         case (.all, _), (.gifts, .gift), (.sales(of: found.event), .sale): return found
