@@ -21,6 +21,10 @@ extension RecordView {
         try await record(at: TicketKeys.type(id, of: event))?.record
     }
 
+    package func hasTicketTypes(of event: EventID) async throws(TransactionError) -> Bool {
+        try await !records(TicketType.self, under: TicketKeys.types(of: event), PageRequest(limit: 1)).items.isEmpty
+    }
+
     /// Returns one page of an event's tickets, oldest first.
     package func tickets(of event: EventID, _ page: PageRequest) async throws(TransactionError) -> Page<Stored<Ticket>>
     {

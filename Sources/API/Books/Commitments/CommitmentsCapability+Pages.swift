@@ -4,7 +4,7 @@ internal import DomainCommitments
 
 extension CommitmentsCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [
-        MenuEntry("Paddle raise", "/organize/{event}/commitments", in: .event, rank: 59) { $0.sellsTickets }
+        MenuEntry("Paddle raise", "/organize/{event}/commitments", in: .eventGuests, rank: 30) { $0.hasTicketTypes }
     ]
 }
 

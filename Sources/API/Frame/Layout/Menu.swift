@@ -1,8 +1,8 @@
 /// A node in one of the site's menu trees. Capabilities add their pages to it as ``MenuEntry`` values.
 ///
-///     account      organization ─┬─ causes ── event          console ─┬─ money
-///     guest                      ├─ donors                            ├─ people
-///                                ├─ money ─── reports, …              └─ …
+///     account      organization ─┬─ causes ── event ── summary, …     console ─┬─ money
+///     guest                      ├─ donors                                     ├─ people
+///                                ├─ money ─── reports, …                       └─ …
 ///                                └─ team, more
 package final class Menu: Sendable {
     /// In English. Empty if the menu is named after the page's organization or event.
@@ -22,6 +22,9 @@ package final class Menu: Sendable {
 
     var root: Menu { parent?.root ?? self }
 
+    /// Returns whether this is `other`, or one of its descendants.
+    func isWithin(_ other: Menu) -> Bool { self === other || parent?.isWithin(other) == true }
+
     package static let account = Menu(trKey("Your page"))
     /// Replaces ``account`` for a donor who has followed a link from an email.
     static let guest = Menu(trKey("Your page"))
@@ -33,9 +36,15 @@ package final class Menu: Sendable {
     package static let money = Menu("Money", in: organization, rank: 30)
     package static let team = Menu("Team", in: organization, rank: 40)
     package static let more = Menu("More", in: organization, rank: 50)
+
+    package static let eventSummary = Menu("Summary", in: event, rank: 0)
+    package static let eventGifts = Menu("Gifts", in: event, rank: 10)
+    package static let eventTickets = Menu("Tickets", in: event, rank: 20)
+    package static let eventGuests = Menu("Guests", in: event, rank: 30)
+    static let eventEditing = Menu("Edit", in: event, rank: 50)
 }
 
-/// A link in a menu, a trail, or a row of filters. For the partial `menu-link`.
+/// A link in a menu or a row of filters. For the partial `menu-link`.
 package struct MenuLink: Hashable, Sendable {
     package let address: String
     package let text: String

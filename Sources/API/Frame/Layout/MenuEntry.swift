@@ -95,7 +95,9 @@ package struct MenuContext: Sendable {
     package let scope: PageScope
 
     /// False for a cause that has neither a date nor ticket types.
-    package var sellsTickets: Bool { scope.sellsTickets }
+    package var maySellTickets: Bool { hasTicketTypes || scope.event?.details.starts != nil }
+
+    package var hasTicketTypes: Bool { scope.hasTicketTypes }
 
     /// Returns whether one of the visitor's lists may have an item.
     package func hasAny<Item>(_ list: (UserID, PageRequest) async throws -> Page<Item>) async throws -> Bool {

@@ -24,7 +24,7 @@ package struct PageFrame: Sendable {
     /// False hides the links to pages that only the site has.
     var hasSite = true
     var header = PageHeader()
-    var navigation: PageNavigation?
+    var navigation = PageNavigation()
     var scope: Scope?
     /// The language switch; empty if the page exists only in English.
     var languages: [LanguageLink] = []

@@ -34,7 +34,7 @@ package struct PageScope: Sendable {
     var entries: [MenuEntry]
     package var workspace: Workspace?
     var event: Event?
-    var sellsTickets = false
+    var hasTicketTypes = false
     package var record: Record?
     /// The charity that a donor's page is about.
     package var host: OrganizerByline?
@@ -89,14 +89,14 @@ package struct PageScope: Sendable {
     static func enterPath(of call: PageCall, _ platform: Platform) async throws {
         guard call.isSignedIn, current.entries.contains(where: { $0.menu.root === Menu.organization }) else { return }
         if let id = OrganizationID(call.part("organization")) { return try await enter(id, call, platform) }
-        guard let id = EventID(call.part("event")),
-            let event = try await platform.services.database.snapshot().storedEvent(id)?.record
-        else { return }
+        guard let id = EventID(call.part("event")) else { return }
+        let snapshot = try await platform.services.database.snapshot()
+        async let stored = snapshot.storedEvent(id)
+        let hasTicketTypes = try await snapshot.hasTicketTypes(of: id)
+        guard let event = try await stored?.record else { return }
         try await enter(event.organization ?? .personal(event.owner), call, platform)
         guard current.workspace != nil else { return }
-        let isDated = event.details.starts != nil
-        let sellsTickets = try await isDated ? true : !platform.tickets.types.availability(of: id).types.isEmpty
-        update { ($0.event, $0.sellsTickets) = (event, sellsTickets) }
+        update { ($0.event, $0.hasTicketTypes) = (event, hasTicketTypes) }
     }
 
     /// Gives a donor's page the brand of the charity that runs all of these events, if there is one.

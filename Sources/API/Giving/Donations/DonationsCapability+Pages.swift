@@ -4,8 +4,8 @@ internal import APIPlatform
 extension DonationsCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [
         MenuEntry(trKey("Gifts"), "/me/gifts", in: .account, rank: 20),
-        MenuEntry("Gifts", "/organize/{event}/gifts", in: .event, rank: 10),
-        MenuEntry("Matching", "/organize/{event}/matching", in: .event, rank: 20),
+        MenuEntry("Gifts", "/organize/{event}/gifts", in: .eventGifts, rank: 0),
+        MenuEntry("Matching", "/organize/{event}/matching", in: .eventGifts, rank: 10),
     ]
 }
 

@@ -3,7 +3,7 @@ internal import APIPlatform
 
 extension PaymentsCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [
-        .wallet, MenuEntry("Money", "/organize/{event}/money", in: .event, rank: 60),
+        .wallet, MenuEntry("Balance", "/organize/{event}/money", in: .event, rank: 40),
     ]
 }
 

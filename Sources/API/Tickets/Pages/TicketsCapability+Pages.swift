@@ -7,21 +7,21 @@ extension TicketsCapability: PageProvider {
         MenuEntry(
             "Tickets",
             "/organize/{event}/tickets",
-            in: .event,
-            rank: 30,
+            in: .eventTickets,
+            rank: 0,
             covering: ["/organize/{event}/codes", "/organize/{event}/questions"]
-        ) { $0.sellsTickets },
+        ) { $0.maySellTickets },
         MenuEntry(
             "Sales",
             "/organize/{event}/sales",
-            in: .event,
-            rank: 40,
+            in: .eventTickets,
+            rank: 10,
             covering: ["/organize/{event}/offline-sales"]
-        ) { $0.sellsTickets },
-        MenuEntry("Guests", "/organize/{event}/guests", in: .event, rank: 50) { $0.sellsTickets },
-        MenuEntry("Seating", "/organize/{event}/seating", in: .event, rank: 52) { $0.sellsTickets },
-        MenuEntry("Waitlist", "/organize/{event}/waitlist", in: .event, rank: 55) { $0.sellsTickets },
-        MenuEntry("Door", "/events/{event}/door", in: .event, rank: 58) { $0.sellsTickets }.leavingMenu,
+        ) { $0.hasTicketTypes },
+        MenuEntry("Guests", "/organize/{event}/guests", in: .eventGuests, rank: 0) { $0.hasTicketTypes },
+        MenuEntry("Seating", "/organize/{event}/seating", in: .eventGuests, rank: 10) { $0.hasTicketTypes },
+        MenuEntry("Waitlist", "/organize/{event}/waitlist", in: .eventTickets, rank: 20) { $0.hasTicketTypes },
+        MenuEntry("Door", "/events/{event}/door", in: .eventGuests, rank: 20) { $0.hasTicketTypes }.leavingMenu,
     ]
 }
 

@@ -222,3 +222,29 @@ for (const field of document.querySelectorAll("[data-zone]")) {
 for (const link of document.querySelectorAll(".menu [aria-current]")) {
   link.parentElement.scrollLeft = link.offsetLeft + (link.offsetWidth - link.parentElement.clientWidth) / 2;
 }
+
+// The partial `select-all` selects every <input type="checkbox" data-row> of its form.
+for (const all of document.querySelectorAll("[data-select-all]")) {
+  const rows = () => Array.from(all.form.elements).filter(box => box.matches("[data-row]:enabled"));
+  const update = () => {
+    all.checked = rows().every(box => box.checked);
+    all.indeterminate = !all.checked && rows().some(box => box.checked);
+  };
+  all.form.addEventListener("change", ({ target }) => {
+    if (target === all) for (const box of rows()) box.checked = all.checked;
+    update();
+  });
+  all.closest("label").hidden = rows().length === 0;
+  update();
+}
+
+// A menu of actions closes at a click beside it. Escape closes it, and the sidebar's menu too.
+document.addEventListener("click", ({ target }) => {
+  for (const menu of document.querySelectorAll(".overflow[open]")) menu.open = menu.contains(target);
+});
+document.addEventListener("keydown", ({ key, target }) => {
+  const menu = key === "Escape" && target.closest(".overflow[open], .sidebar[open]");
+  if (!menu) return;
+  menu.open = false;
+  menu.querySelector("summary").focus();
+});
