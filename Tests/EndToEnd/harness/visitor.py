@@ -118,16 +118,31 @@ class Visitor:
         self.activate(self.page.locator("main").get_by_role("link", name=name, exact=exact).first)
 
     def navigate(self, *names):
-        """Follows links in the menus above the page. If both rows have a name, the lower one is meant."""
+        """Follows links of the sidebar or the tabs. An event's or a record's link precedes others of the same name."""
         for name in names:
-            self.activate(self.page.locator(".menus .menu").get_by_role("link", name=name, exact=True).last)
+            self.unfold(self.page.locator(".sidebar:not([open]) > summary"))
+            links = self.page.locator(".sidebar, .menus").get_by_role("link", name=name, exact=True)
+            self.activate(links.first if self.page.locator(".sidebar").count() else links.last)
+
+    def choose_action(self, name):
+        """Opens the page's menu of actions, and uses the link or button with this name."""
+        self.unfold(self.page.locator("main .overflow:not([open]) > summary").first)
+        self.activate(self.page.locator("main .overflow[open] :is(a, button, summary)", has_text=name).first)
+
+    def unfold(self, summary):
+        if summary.is_visible():
+            self.activate(summary)
 
     def open_workspace(self):
-        """Follows the header's link to the user's organization."""
-        self.activate(self.page.locator("header .workspace"))
+        """Follows the link to the user's organization, which is in the sidebar on the staff's pages."""
+        if not self.page.locator(".sidebar").count():
+            return self.activate(self.page.locator("header .workspace"))
+        self.unfold(self.page.locator(".sidebar:not([open]) > summary"))
+        from_console = self.page.locator(".sidebar .workspace")
+        self.activate(from_console if from_console.count() else self.page.locator("[aria-label=Sections] a").first)
 
     def menus(self):
-        return " ".join(self.page.locator(".menus").inner_text().split())
+        return " ".join(self.page.locator(".sidebar, .menus").text_content().split())
 
     def activate(self, element):
         if self.keyboard:
