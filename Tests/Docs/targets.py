@@ -46,15 +46,20 @@ def page() -> str:
     def direct(name: str) -> list[str]:
         return sorted(dependencies[name].difference(bindings, *map(reachable, dependencies[name])))
 
+    def own_bindings(name: str) -> list[str]:
+        """Package.swift repeats the bindings that are regular targets in every target above them."""
+        return sorted((dependencies[name] & bindings).difference(*map(reachable, dependencies[name] - bindings)))
+
     shown = set(purposes).union(*map(reachable, purposes))
     edges = "\n".join(f"    {name} --> {' & '.join(direct(name))}" for name in sorted(shown) if direct(name))
     rows = [
-        [f"[`{name}`](../../{folders[name]})", purpose, ", ".join(sorted(dependencies[name] & bindings))]
+        [f"[`{name}`](../../{folders[name]})", purpose, ", ".join(own_bindings(name))]
         for name, purpose in purposes.items()
     ]
     return f"""# Targets
 
-The targets of [Package.swift](../../Package.swift) in `Sources/`. The bindings to C are in `Sources/Bindings`.
+The targets of [Package.swift](../../Package.swift) in `Sources/`. The bindings to C are in `Sources/Bindings`; a
+target's row omits those that its dependencies already have.
 
 {table(["target", "purpose", "bindings"], rows)}
 
