@@ -408,6 +408,7 @@ def check_figures(scene, dinner, screen, olga):
         check(column(rows, "amount") - column(rows, "returned") == expected, f"the report of {report} has {expected}")
 
     olga.navigate("Money", "Books")
+    olga.unfold(olga.page.locator(".overflow > summary"))
     sums = collections.Counter()
     for row in download(olga, olga.page.get_by_role("button", name="Export as CSV")):
         if not row["Kind"].endswith("balance"):

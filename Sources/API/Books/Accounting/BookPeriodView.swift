@@ -13,6 +13,13 @@ struct BookPeriodView: Sendable {
         let details: String
         let amount: String
 
+        /// A cause's net income in one currency, with its parts.
+        fileprivate init(cause name: String, _ parts: [(account: BookAccount, money: Money)]) {
+            what = name
+            details = parts.map { "\($0.account.label) \(MoneyText.exact($0.money))" }.joined(separator: " · ")
+            amount = MoneyText.exact(Money(parts.reduce(0) { $0 + $1.money.amount }, parts[0].money.currency))
+        }
+
         init(_ line: BookLine, _ period: BookPeriod, _ donors: [UInt64: String]) {
             let isReversal =
                 line.kind == .gift || line.kind == .giftAid && line.asset == .receivable
@@ -43,6 +50,7 @@ struct BookPeriodView: Sendable {
     let selectors: [FormField]
     /// Nil unless a payout ends the period.
     private(set) var explanation: String?
+    private(set) var causes: [Line] = []
     private(set) var neighbours: [Link] = []
     private(set) var closing: Link?
     var lines: [Line] = []
@@ -60,6 +68,7 @@ struct BookPeriodView: Sendable {
             return
         }
         accounts = Self.results(summary) + summary.accounts.filter(\.account.isAsset).map { Self.section($0, visit) }
+        causes = Self.causes(summary)
         let isMonth = first.day == 1 && last == first.lastOfMonth
         heading = isMonth ? first.bookMonth : "\(first.bookDay) to \(last.bookDay)"
         neighbours = [first.adding(-1, .month), last.adding(1, .month)]
@@ -89,6 +98,22 @@ struct BookPeriodView: Sendable {
             let accounts = all.filter { $0.currency == currency }
             let sum = BookFigure("Net income", accounts.reduce(0) { $0 - $1.closing }, currency, isSum: true)
             return Section(name: "Income", figures: accounts.flatMap(figures(of:)) + [sum])
+        }
+    }
+
+    /// By currency, then name. Income without a cause comes last.
+    private static func causes(_ summary: BookSummary) -> [Line] {
+        let all = summary.accounts.filter(\.account.isIncomeOrExpense)
+        return Set(all.map(\.currency)).sorted().flatMap { currency -> [Line] in
+            let accounts = all.filter { $0.currency == currency }
+            func line(_ event: EventID?) -> Line? {
+                let parts = accounts.compactMap { account in
+                    account.byCause[event].map { (account: account.account, money: Money(-$0, currency)) }
+                }
+                return parts.isEmpty ? nil : Line(cause: event.flatMap(summary.period.name(of:)) ?? "No cause", parts)
+            }
+            let named = summary.events.sorted().compactMap(line).sorted { $0.what.lowercased() < $1.what.lowercased() }
+            return named + [line(nil)].compactMap(\.self)
         }
     }
 

@@ -81,6 +81,11 @@ package struct BookPeriod: Sendable {
         line.event.flatMap { (calendar.closing(of: line.bookedOn)?.causes ?? calendar.causes).texts[$0.rawValue] }
     }
 
+    /// A closed period keeps the name that the cause had at its closing.
+    package func name(of cause: EventID) -> String? {
+        calendar.closing(of: days.upperBound)?.causes.texts[cause.rawValue] ?? calendar.causes.texts[cause.rawValue]
+    }
+
     package func donorNames(of lines: [BookLine]) async throws -> [UInt64: String] {
         try await snapshot.donorNames(of: lines.compactMap(\.subject), in: organization)
     }

@@ -12,6 +12,8 @@ package struct BookSummary: Sendable {
         package var credits: Int64 = 0
         /// The change by each kind of line.
         package var movements: [BookLine.Kind: Int64] = [:]
+        /// The change by each cause. Nil stands for lines without one, such as the gateway's account fees.
+        package var byCause: [EventID?: Int64] = [:]
         /// The part of the closing balance of ``BookAccount/refunds`` that is for tickets.
         package var ticketRefunds: Int64 = 0
 
@@ -23,7 +25,7 @@ package struct BookSummary: Sendable {
     package private(set) var accounts: [Account] = []
     /// The number of entries, which is at least that of the lines.
     package private(set) var entryCount = 0
-    private(set) var events: Set<EventID> = []
+    package private(set) var events: Set<EventID> = []
     /// The sum of all magnitudes. While it fits into an Int64, no other sum overflows.
     private var turnover: Int128 = 0
 
@@ -54,6 +56,7 @@ package struct BookSummary: Sendable {
             change(account, key.currency, by: amount) { account, amount in
                 if amount > 0 { account.debits += amount } else { account.credits -= amount }
                 account.movements[key.kind, default: 0] += amount
+                account.byCause[key.event, default: 0] += amount
                 if key.isTicketRefund, account.account == .refunds { account.ticketRefunds += amount }
             }
         }

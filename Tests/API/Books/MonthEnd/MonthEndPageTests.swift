@@ -76,6 +76,50 @@ import Testing
         }
     }
 
+    @Test func theBooksShowEachCausesPartOfTheNetIncome() async throws {
+        try await TreasurerScene.run { scene in
+            let (wells, euros) = (try await scene.cause("Wells"), try await scene.cause("Alps", currency: "EUR"))
+            _ = try await scene.cause("Unused")
+            try await scene.refund(1_000, of: scene.give(10_000))
+            try await scene.create(
+                scene.reserve(price: 4_500) + "/payment",
+                #"{"source": {"type": "card", "token": "tok_ok"}}"#,
+                as: scene.dora
+            )
+            expect(try await scene.deposit([scene.cheque(25_000, to: wells)]).status == 201)
+            try await scene.cheque(700, on: "2031-02-20", to: wells)
+            try await scene.cheque(900, to: euros)
+            try await scene.payOut(4_000, reference: "TR-1")
+
+            let (tess, root) = (try await scene.browser(), "/organizations/\(scene.organization)/books")
+            let causes = [
+                "Net income by cause", "Alps Gifts €9.00 €9.00",
+                "Roofs Gifts $100.00 · Tickets $45.00 · Refunds −$10.00 · Card fees −$1.45 $133.55",
+                "Wells Gifts $250.00 $250.00", "Income",
+            ].joined(separator: " ")
+            try await tess.open(root).text.expect(has: causes, "Net income $383.55", lacks: "Unused")
+            try await tess.open(root + "?from=2031-02-01&to=2031-03-31").text.expect(has: "Wells Gifts $257.00")
+
+            try await scene.close("2031-03", early: true)
+            try await scene.cheque(5_000, to: wells)
+            try await tess.open(root).text.expect(has: causes)
+            try await tess.open(root + "?" + TreasurerScene.april).text.expect(has: "cause Wells Gifts $50.00 $50.00")
+        }
+    }
+
+    @Test func aMonthCanBeClosedFromItsEndInTheOrganizationsZone() async throws {
+        try await TreasurerScene.run { scene in
+            let root = "/organizations/\(scene.organization)/books"
+            for (time, hasEnded) in [("2031-04-01T03:50:00Z", false), ("2031-04-01T04:00:00Z", true)] {
+                try await scene.advance(to: time)
+                let tess = try await scene.browser()
+                expect(try await tess.open(root + "?" + TreasurerScene.march).text.contains("Close March") == hasEnded)
+                expect(try await tess.open(root + "/close?month=2031-03").text.contains("Close the month") == hasEnded)
+                try await tess.open(root + "?" + TreasurerScene.april).html.expect(lacks: "/close?")
+            }
+        }
+    }
+
     @Test func aPayoutShowsItsBankReferenceAndItsMovements() async throws {
         try await TreasurerScene.run { scene in
             try await scene.give(10_000)
