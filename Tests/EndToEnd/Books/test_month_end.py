@@ -66,6 +66,7 @@ class Charity:
 
 
 def download(visitor, button):
+    visitor.unfold(visitor.page.locator(".overflow:not([open]) > summary"))
     with visitor.page.expect_download() as started:
         visitor.page.get_by_role("button", name=button).click()
     return started.value.path().read_text(encoding="utf-8-sig")
@@ -93,7 +94,9 @@ def explain_payout(scene, tess, charity):
 def record_deposit(scene, tess):
     tess.navigate("Deposits")
     scene.inspect(tess, "books-deposits")
-    tess.tick("Margaret Okafor")
+    tess.tick("Select all")
+    check(tess.page.locator("[data-row]:checked").count() == 2, "all that is in hand is selected")
+    tess.field("Summer fair").uncheck()
     tess.fill("Reference", "Slip 7")
     tess.press("Record the deposit")
     tess.sees("Deposit of", "Slip 7", "$250.00")
@@ -114,7 +117,7 @@ def close_month(scene, tess, charity):
     tess.sees("Closed")
     charity.treasurer.post(f"{charity.api}/closed-months", {"month": f"{charity.today:%Y-%m}", "early": True})
     tess.go(f"/organizations/{charity.id}/books")
-    tess.sees("Closed", "Net income", "$426.82")
+    tess.sees("Closed", "Net income $426.82", "Roofs for Zoë Gifts $428.97 · Tickets $45.00")
     scene.inspect(tess, "books")
 
 
@@ -136,7 +139,7 @@ def correct_gift(scene, tess, charity, gift):
     cause = {"name": "Wells", "currency": "USD", "organizationId": charity.id}
     wells = charity.treasurer.post("/v1/events", cause)["id"]
     tess.go(f"/organizations/{charity.id}/offline-gifts/{gift}")
-    tess.follow("Refund")
+    tess.choose_action("Refund")
     scene.inspect(tess, "offline-payment-refund")
     tess.fill("Amount refunded", "2.50")
     tess.press("Show the effect")

@@ -68,6 +68,7 @@ class GuideDinner:
 def upload(dinner, tilda):
     content = STATEMENT.read_text().replace("2027-01-01", dinner.today).encode()
     tilda.go(f"{dinner.home}/imports")
+    tilda.unfold(tilda.page.locator(".add:not([open]) > summary"))
     tilda.page.set_input_files("#file", {"name": STATEMENT.name, "mimeType": "text/csv", "buffer": content})
     tilda.press("Show the preview")
     tilda.sees("Check the import")

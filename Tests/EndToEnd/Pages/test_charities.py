@@ -189,6 +189,7 @@ class Treasurer:
         v.navigate("Messages")
         v.fill("Subject", "The robes are ordered")
         v.fill(re.compile("^Message$"), "Thank you all.")
+        v.activate(v.page.get_by_text("Send…"))
         v.press("Send the message")
         [mail] = mails_to(self.cluster, f"{self.donor.username}@example.org", "The robes are ordered")
         assert "hello@choir.example" in mail["Reply-To"], f"replies go to {mail['Reply-To']}"
@@ -197,13 +198,14 @@ class Treasurer:
         v = self.v
         v.navigate("Gifts")
         with v.page.expect_download() as download:
-            v.follow("Export as CSV")
+            v.choose_action("Export as CSV")
         text = download.value.path().read_text(encoding="utf-8-sig")
         assert "Dora Giver" in text and "Grace Cheque" in text, f"the export is {text}"
 
     def refund_a_gift(self):
         v = self.v
-        v.follow(re.compile("^Refund"))
+        v.activate(v.page.locator(".records summary", has_text="Dora Giver"))
+        v.follow("Refund")
         v.fill("Amount", "10")
         v.press("Refund the gift")
         assert self.scene.raised(self.cause)[0] == 9_000, f"the cause has {self.scene.raised(self.cause)}"

@@ -64,12 +64,13 @@ def record_a_cheque(scene, username, **options):
 
         tess.navigate("Gifts")
         scene.inspect(tess, "received-gifts")
-        export = tess.page.get_by_role("link", name="Export as CSV").get_attribute("href")
-        rows = list(csv.DictReader(io.StringIO(tess.context.request.get(export).body().decode("utf-8-sig"))))
+        with tess.page.expect_download() as export:
+            tess.choose_action("Export as CSV")
+        rows = list(csv.DictReader(io.StringIO(export.value.path().read_text(encoding="utf-8-sig"))))
         assert [(row["Name"], row["Net"]) for row in rows] == [("Zoë O'Neil <b>", "120.50")], f"exported {rows}"
 
-        tess.follow("Details")
-        tess.follow("Bounced")
+        tess.follow("Zoë O'Neil")
+        tess.choose_action("Bounced")
         scene.inspect(tess, "offline-payment-bounce")
         tess.fill("Bounced on", rows[0]["Date"][:10])
         tess.press("Show the effect")
@@ -98,6 +99,7 @@ def test_a_treasurer_imports_a_german_spreadsheet(scene):
         def upload():
             tess.navigate("Import")
             scene.inspect(tess, "gift-imports")
+            tess.unfold(tess.page.locator(".add:not([open]) > summary"))
             tess.page.get_by_label("File").set_input_files(file)
             tess.press("Show the preview")
 
@@ -139,12 +141,12 @@ def test_a_treasurer_follows_the_example_of_the_guide_to_imports(scene):
         tess.press("Confirm and import")
         tess.page.get_by_role("heading", name="The import is done").wait_for()
         assert (offline(scene, winter), offline(scene, roof)) == (5_000, 15_000), "the gifts are not in their funds"
-        tess.page.get_by_role("link", name="Change a decision").click()
+        tess.choose_action("Change a decision")
         tess.page.get_by_text("Already recorded as a gift").click()
         scene.inspect(tess, "line-decisions")
         tess.page.get_by_role("link", name="Back to the import").click()
 
-        tess.page.get_by_text("Undo this import").click()
+        tess.choose_action("Undo this import")
         tess.press("Undo the import")
         tess.page.get_by_role("heading", name="The import is undone").wait_for()
         assert (offline(scene, winter), offline(scene, roof)) == (0, 10_000), "the undo has left gifts"
@@ -166,6 +168,9 @@ def test_a_treasurer_thanks_the_donors(scene):
         tess.navigate("Messages")
         tess.fill("Subject", "The well is dug")
         tess.fill("Message", "Thank you!\nIt gives water.")
+        tess.field("Subject").press("Enter")
+        tess.unfold(tess.page.get_by_text("Send…"))
+        assert treasurer.get(f"{root}/messages")["items"] == [], "the message is sent before its confirmation"
         tess.press("Send the message")
         wait_for(lambda: treasurer.get(f"{root}/messages")["items"][0]["status"] == "sent", "sending")
         tess.navigate("Messages")

@@ -146,7 +146,7 @@ def test_tax_facts_are_entered_on_the_pages(cluster, browser, options):
         owner.press("Record the gift")
         owner.sees("Lot 7")
         wait_for(lambda: receipts() == [("offline-gift", "valid", False)], "the plain receipt")
-        owner.follow("Change the deductible part")
+        owner.choose_action("Change the deductible part")
         for name in ("benefit", "valueReceived"):
             owner.page.fill(f"#{name}", "")
         owner.press("Save the change")
@@ -187,10 +187,13 @@ def test_a_posted_letter_is_corrected_on_the_pages(cluster, browser, read, optio
         owner.sign_in(charity.owner.name)
         owner.go(f"/dashboards/{charity.id}")
         owner.follow("Send corrections")
+        for row in owner.page.locator(".records summary").all():
+            owner.activate(row)
         owner.sees("Grace Hopper", "2 Hill Road", "its replacement R-000014")
         if options.pictures:
             owner.page.screenshot(path=options.pictures / "corrections.png", full_page=True)
         for each in corrections():
+            owner.unfold(owner.page.locator(".records :not([open]) > summary", has_text=each["number"]))
             owner.press(re.compile("^Mark as posted.*" + each["number"]))
         owner.sees("Nothing is waiting")
     cluster.run("galactl verify")

@@ -10,7 +10,7 @@ struct DecidedLineView: Sendable {
     let state: String
     let mayBeDuplicate: Bool
     /// Each value is a decision, followed by the kind and the id of its target if it needs one.
-    let options: [DonorsOption]
+    let options: [SelectOption]
 
     init(_ decided: DecidedLine) {
         let (decision, money) = (decided.decision, decided.decision.money)
@@ -39,7 +39,7 @@ struct DecidedLineView: Sendable {
         }
     }
 
-    private static func options(of decided: DecidedLine) -> [DonorsOption] {
+    private static func options(of decided: DecidedLine) -> [SelectOption] {
         let present = decided.decision.kind.name
         var all = [(value: present, text: "The present decision is right")]
         for item in decided.alternatives {
@@ -51,7 +51,7 @@ struct DecidedLineView: Sendable {
             (value: "ignored", text: "It is no gift or ticket: leave it out"),
         ]
         return (all + plain.filter { $0.value != present }).map {
-            DonorsOption(value: $0.value, text: $0.text, isChosen: $0.value == present)
+            SelectOption(value: $0.value, text: $0.text, isChosen: $0.value == present)
         }
     }
 }

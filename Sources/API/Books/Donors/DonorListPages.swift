@@ -50,7 +50,7 @@ struct DonorListPages: PageGroup {
     // MARK: Gifts
 
     private struct GiftsView {
-        let causes: [DonorsOption]
+        let causes: [SelectOption]
         let gifts: [ReceivedGiftRow]
         let sum: String?
         let isNarrowed: Bool
@@ -72,7 +72,7 @@ struct DonorListPages: PageGroup {
         let query = form.query(Self.filters)
         let view = GiftsView(
             causes: visit.overview.events.map {
-                DonorsOption(value: $0.id.description, text: $0.details.name, isChosen: $0.id == filter.event)
+                SelectOption(value: $0.id.description, text: $0.details.name, isChosen: $0.id == filter.event)
             },
             gifts: page.items.map { ReceivedGiftRow($0, visit) },
             sum: try await sum(of: page, isFirst: call.page(limit: Self.pageSize).after == nil, filter, visit),
@@ -195,6 +195,9 @@ struct DonorListPages: PageGroup {
 
 /// A row of the partial `received-gift-rows`.
 struct ReceivedGiftRow: Sendable {
+    let id: String
+    /// Nil for an online gift, which has no page of its own.
+    let link: String?
     let who: String?
     let donorLink: String?
     let email: String?
@@ -210,13 +213,14 @@ struct ReceivedGiftRow: Sendable {
     /// Its numbers and its fee.
     let numbers: String
     let receiptLink: String?
-    let action: String?
-    let actionLink: String
+    let refundLink: String?
     let moveLink: String?
 
     init(_ gift: ReceivedGift, _ visit: DonorsVisit, namesDonor: Bool = true) {
+        id = "\(gift.id)"
+        link = gift.source == .offline ? "\(visit.root)/offline-gifts/\(id)" : nil
         who = namesDonor ? gift.donorText : nil
-        donorLink = gift.donor.map { "\(visit.root)/donors/\($0.id)" }
+        donorLink = namesDonor ? gift.donor.map { "\(visit.root)/donors/\($0.id)" } : nil
         email = namesDonor ? gift.donor?.email : nil
         cause = gift.cause
         day = DonorsText.day(gift.date)
@@ -229,14 +233,12 @@ struct ReceivedGiftRow: Sendable {
         amount = MoneyText.short(gift.net)
         reduction = Self.reduction(of: gift)
         moveLink = namesDonor ? nil : "\(visit.root)/gifts/\(gift.id)/move"
-        let isOffline = gift.source == .offline
         let fee = gift.fee.flatMap { $0 > 0 ? "card fee \(MoneyText.exact(Money($0, gift.money.currency)))" : nil }
         numbers = ["Transaction \(gift.id)", gift.receiptNumber.map { "receipt \($0)" }, gift.gatewayID, fee]
             .compactMap(\.self)
             .joined(separator: ", ")
         receiptLink = gift.isAnonymous || gift.isVoid ? nil : "\(visit.root)/gifts/\(gift.id)/receipt"
-        action = isOffline ? "Details" : gift.net.amount > 0 ? "Refund" : nil
-        actionLink = isOffline ? "\(visit.root)/offline-gifts/\(gift.id)" : "/organize/\(gift.event)/gifts/\(gift.id)"
+        refundLink = gift.net.amount > 0 ? "/organize/\(gift.event)/gifts/\(id)" : nil
     }
 
     private static func reduction(of gift: ReceivedGift) -> String? {

@@ -2,13 +2,6 @@ internal import APIFrame
 internal import APIPlatform
 internal import KVStore
 
-/// An option of a `select` element.
-struct DonorsOption: Sendable {
-    let value: String
-    let text: String
-    let isChosen: Bool
-}
-
 /// A request for a page about an organization's gifts and donors, from a user who may see them.
 struct DonorsVisit: Sendable {
     let user: UserID
@@ -28,18 +21,18 @@ struct DonorsVisit: Sendable {
     func event(named text: String?) -> Event? { event(text.flatMap { EventID($0) }) }
 
     /// The events that can get offline gifts, with their currencies.
-    func causeOptions(chosen: String?) -> [DonorsOption] {
+    func causeOptions(chosen: String?) -> [SelectOption] {
         overview.events.filter { $0.status != .cancelled }.map { event in
             let text = "\(event.details.name) (\(event.currency.code))"
-            return DonorsOption(value: event.id.description, text: text, isChosen: event.id.description == chosen)
+            return SelectOption(value: event.id.description, text: text, isChosen: event.id.description == chosen)
         }
     }
 
     /// Money may still arrive for these.
-    func cancelledOptions(chosen: String?) -> [DonorsOption] {
+    func cancelledOptions(chosen: String?) -> [SelectOption] {
         overview.events.filter { $0.status == .cancelled }.map { event in
             let text = "\(event.details.name) (\(event.currency.code), cancelled)"
-            return DonorsOption(value: event.id.description, text: text, isChosen: event.id.description == chosen)
+            return SelectOption(value: event.id.description, text: text, isChosen: event.id.description == chosen)
         }
     }
 

@@ -42,7 +42,8 @@ struct GiftImportPages: PageGroup {
             let size: String
         }
 
-        let causes: [DonorsOption]
+        let causes: [SelectOption]
+        let isUploading: Bool
         let imports: [Row]
         let duplicates: [DecidedLineView]
         let more: String?
@@ -65,6 +66,7 @@ struct GiftImportPages: PageGroup {
         let duplicates = try await imports.likelyDuplicates(of: visit.organization, for: visit.user)
         let view = ListView(
             causes: causes,
+            isUploading: rows.isEmpty || form.text("event") != nil || !call.request.isRead,
             imports: rows,
             duplicates: duplicates.map { DecidedLineView($0) },
             more: call.next(page)

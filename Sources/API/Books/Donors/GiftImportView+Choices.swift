@@ -24,7 +24,7 @@ extension GiftImportView {
         let reason: String?
         let standing: String?
         let question: String
-        let answers: [DonorsOption]
+        let answers: [SelectOption]
         let isAnswered: Bool
         let asksDonor: Bool
         let canTick: Bool

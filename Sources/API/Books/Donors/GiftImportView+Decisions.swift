@@ -27,7 +27,7 @@ extension GiftImportView {
         let isBank: Bool
         /// Whether the confirmation asks, because nothing in the file says where the money arrived.
         let mayBeBank: Bool
-        let sources: [DonorsOption]
+        let sources: [SelectOption]
         let plannedPayments: String?
         let payments: String?
         let unpaid: String?
@@ -41,9 +41,9 @@ extension GiftImportView {
             isBank = answer == true
             mayBeBank = upload.keepsDecisions && answer == nil && upload.layout?.columns[.method] == nil
             let all = [
-                DonorsOption(value: "", text: "Not stated", isChosen: answer == nil),
-                DonorsOption(value: "yes", text: "Our bank account", isChosen: answer == true),
-                DonorsOption(value: "no", text: "Elsewhere", isChosen: answer == false),
+                SelectOption(value: "", text: "Not stated", isChosen: answer == nil),
+                SelectOption(value: "yes", text: "Our bank account", isChosen: answer == true),
+                SelectOption(value: "no", text: "Elsewhere", isChosen: answer == false),
             ]
             sources = upload.keepsDecisions ? all.filter { $0.isChosen || !$0.value.isEmpty } : []
             plannedPayments = count(upload.preview.forecast?.payments ?? 0, "payment")

@@ -14,7 +14,7 @@ extension GiftImportView {
         let name: String
         let label: String
         let detail: String
-        let options: [DonorsOption]
+        let options: [SelectOption]
     }
 
     /// Answers all open rows of a doubt.
@@ -36,7 +36,7 @@ extension GiftImportView {
         let mayAddGifts: Bool
         /// Whether one button can answer all questions and confirm the import.
         var canFinish: Bool
-        let certifications: [DonorsOption]
+        let certifications: [SelectOption]
         var openLines: [Line] = []
         var askedLines = ""
         /// The first day of the books, if some rows are older.
@@ -62,7 +62,7 @@ extension GiftImportView {
             certifications = [
                 ("no", "No. Issue their receipts here, and include them in Gift Aid claims"),
                 ("yes", "Yes. Never certify or claim them again"), ("unknown", "I do not know, or some of them"),
-            ].map { DonorsOption(value: $0, text: $1, isChosen: $0 == chosen) }
+            ].map { SelectOption(value: $0, text: $1, isChosen: $0 == chosen) }
         }
 
         mutating func show(_ open: Page<ImportLine>, of upload: GiftImport) {
@@ -110,7 +110,7 @@ extension GiftImportView {
                 label: fund.label,
                 detail: "\(DonorsText.count(fund.count, "row")), \(MoneyText.short(Money(fund.sum, upload.currency)))",
                 options: visit.overview.events.filter(upload.accepts).map {
-                    DonorsOption(value: $0.id.description, text: $0.details.name, isChosen: $0.id == chosen)
+                    SelectOption(value: $0.id.description, text: $0.details.name, isChosen: $0.id == chosen)
                 }
             )
         }
@@ -135,7 +135,7 @@ extension ImportLine {
         }
     }
 
-    var answerOptions: [DonorsOption] {
+    var answerOptions: [SelectOption] {
         guard let doubt else { return [] }
         let isGift = outcome == .gift
         return choices.filter { isGift || doubt != .replacing || $0 != .book }.map { choice in
@@ -160,7 +160,7 @@ extension ImportLine {
                 case (_, .deduct): "It is a refund of the gift"
                 default: "It is no refund: keep the gift"
                 }
-            return DonorsOption(value: choice.name, text: text, isChosen: choice == answer ?? proposal)
+            return SelectOption(value: choice.name, text: text, isChosen: choice == answer ?? proposal)
         }
     }
 

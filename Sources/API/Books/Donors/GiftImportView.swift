@@ -8,13 +8,13 @@ struct GiftImportView: Sendable {
     struct Question: Sendable {
         let field: String
         let text: String
-        let choices: [DonorsOption]
+        let choices: [SelectOption]
     }
 
     struct Column: Sendable {
         let field: FormField
         let label: String
-        let options: [DonorsOption]
+        let options: [SelectOption]
     }
 
     struct LineError: Sendable {
@@ -60,9 +60,9 @@ struct GiftImportView: Sendable {
     let errors: [LineError]
     let errorCount: String?
     let hasMoreErrors: Bool
-    let dateOrders: [DonorsOption]
-    let decimalMarks: [DonorsOption]
-    let encodings: [DonorsOption]
+    let dateOrders: [SelectOption]
+    let decimalMarks: [SelectOption]
+    let encodings: [SelectOption]
     let booked: String
     let bookedSum: String
     let skipped: String?
@@ -114,14 +114,14 @@ struct GiftImportView: Sendable {
         // A notation can be changed once it has been answered or derived.
         let (order, mark) = (upload.layout?.dateOrder, upload.layout?.decimalMark)
         dateOrders = (order == nil ? [] : ImportDate.Order.allCases).map {
-            DonorsOption(
+            SelectOption(
                 value: $0.name,
                 text: CountText.capital($0.name.replacing("-", with: ", ")),
                 isChosen: $0 == order
             )
         }
         decimalMarks = (mark == nil ? [] : ImportLayout.DecimalMark.allCases).map {
-            DonorsOption(value: $0.name, text: $0 == .point ? "1,250.00" : "1.250,00", isChosen: $0 == mark)
+            SelectOption(value: $0.name, text: $0 == .point ? "1,250.00" : "1.250,00", isChosen: $0 == mark)
         }
         let encoding = upload.layout?.encoding
         encodings = (encoding == nil ? [] : LegacyEncoding.allCases).map {
@@ -131,7 +131,7 @@ struct GiftImportView: Sendable {
                 case .centralEuropean: "Central European (č, ł, ř)"
                 case .latin9: "Latin-9 (€, œ)"
                 }
-            return DonorsOption(value: $0.name, text: text, isChosen: $0 == encoding)
+            return SelectOption(value: $0.name, text: text, isChosen: $0 == encoding)
         }
         booked = DonorsText.count(upload.booked, "gift")
         bookedSum = MoneyText.short(Money(upload.bookedSum, upload.currency))
@@ -155,9 +155,9 @@ struct GiftImportView: Sendable {
         }
     }
 
-    private static func option(_ choice: ImportPreview.Choice) -> DonorsOption {
+    private static func option(_ choice: ImportPreview.Choice) -> SelectOption {
         let text = CalendarDate(choice.meaning).map(DonorsText.day) ?? CountText.capital(choice.meaning)
-        return DonorsOption(value: choice.answer, text: text, isChosen: false)
+        return SelectOption(value: choice.answer, text: text, isChosen: false)
     }
 
     private static func column(_ column: ImportColumn, of upload: GiftImport, _ form: Form) -> Column {
@@ -167,7 +167,7 @@ struct GiftImportView: Sendable {
         let options = (upload.layout?.headers ?? []).enumerated().map { index, header in
             let example = cells.indices.contains(index) && !cells[index].isEmpty ? ": \(cells[index])" : ""
             let text = (header.isEmpty ? "Column \(index + 1)" : header) + example
-            return DonorsOption(value: "\(index)", text: text, isChosen: chosen == "\(index)")
+            return SelectOption(value: "\(index)", text: text, isChosen: chosen == "\(index)")
         }
         let error = form.faults.first { $0.name == column.name }?.detail
         return Column(

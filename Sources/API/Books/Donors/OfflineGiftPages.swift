@@ -40,7 +40,7 @@ struct OfflineGiftPages: PageGroup {
     // MARK: Recording
 
     private struct FormView {
-        let causes: [DonorsOption]
+        let causes: [SelectOption]
         let chosen: DonorCard?
         let hasMail: Bool
         let asksPostmark: Bool
@@ -112,8 +112,11 @@ struct OfflineGiftPages: PageGroup {
     // MARK: One gift
 
     private struct GiftView {
+        let id: String
         let link: String
         let moveLink: String
+        let receiptLink: String?
+        let offersGiftAid: Bool
         let event: String
         let cause: String
         let amount: String
@@ -142,8 +145,11 @@ struct OfflineGiftPages: PageGroup {
         let gift = found.gift
         let payment = try await platform.offlinePayments.payment(.init(gift.id, of: gift.organization), for: visit.user)
         return GiftView(
+            id: gift.id.description,
             link: "\(visit.root)/offline-gifts/\(gift.id)",
             moveLink: "\(visit.root)/gifts/\(gift.id)/move",
+            receiptLink: gift.contact.map { _ in "\(visit.root)/gifts/\(gift.id)/receipt" },
+            offersGiftAid: try await platform.services.database.snapshot().offersGiftAid(visit.organization),
             event: gift.event.description,
             cause: found.event.details.name,
             amount: MoneyText.short(gift.money),

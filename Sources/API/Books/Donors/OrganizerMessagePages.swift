@@ -44,8 +44,9 @@ struct OrganizerMessagePages: PageGroup {
 
         /// Why the organization cannot write.
         let obstacle: String?
+        let isWriting: Bool
         let remaining: String
-        let audiences: [DonorsOption]
+        let audiences: [SelectOption]
         let messages: [Row]
         let more: String?
         let wasSent: Bool
@@ -63,8 +64,9 @@ struct OrganizerMessagePages: PageGroup {
             }
         let view = View(
             obstacle: Self.obstacle(quota),
+            isWriting: page.items.isEmpty || form.text("to") != nil || !call.request.isRead,
             remaining: DonorsText.count(quota.remaining, "more email"),
-            audiences: choices.map { DonorsOption(value: $0, text: $1, isChosen: $0 == form.text("to")) },
+            audiences: choices.map { SelectOption(value: $0, text: $1, isChosen: $0 == form.text("to")) },
             messages: page.items.map { row($0.record, visit) },
             more: call.next(page),
             wasSent: call.query["sent"] != nil

@@ -15,9 +15,16 @@ struct GiftAidExclusionPages: OrganizerPageGroup {
         let who: String
         let day: String
         let amount: String
+
+        init(_ gift: ReceivedGift) {
+            (id, who) = ("\(gift.id)", gift.donor?.name ?? "No name")
+            (day, amount) = (gift.date.bookDay, MoneyText.exact(gift.money))
+        }
     }
 
     private struct View: Sendable {
+        /// The gift that a link proposes to exclude.
+        let proposed: Row?
         let gifts: [Row]
         let more: String?
     }
@@ -25,22 +32,18 @@ struct GiftAidExclusionPages: OrganizerPageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let visit = try await GiftAidVisit(call, platform)
         let page = try await visit.giftAid.excludedGifts(call.page(limit: GiftAidVisit.pageSize))
-        let rows = page.items.map {
-            Row(
-                id: "\($0.id)",
-                who: $0.donor?.name ?? "No name",
-                day: $0.date.bookDay,
-                amount: MoneyText.exact($0.money)
-            )
+        var proposed: Row?
+        if let id = call.prefilledForm(["gift"]).text("gift").flatMap({ UInt64($0) }) {
+            proposed = try await visit.giftAid.gift(id).map(Row.init)
         }
-        let view = View(gifts: rows, more: call.next(page))
+        let view = View(proposed: proposed, gifts: page.items.map(Row.init), more: call.next(page))
         return .page("gift-aid-exclusions", view, title: "Gifts without Gift Aid")
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         let visit = try await GiftAidVisit(call, platform)
         let isExcluded = call.form.text("include") == nil
-        let gift = try call.read { $0.required(isExcluded ? "gift" : "include", "Gift ID", .id(TransferID.self)) }
+        let gift = try call.read { $0.required(isExcluded ? "gift" : "include", "Gift", .id(TransferID.self)) }
         do {
             try await call.repeating { try await visit.giftAid.setExcluded(isExcluded, gift: gift.rawValue) }
         } catch let error as DomainError where error.code == DomainError.notFound.code {

@@ -35,7 +35,7 @@ struct OfflinePaymentPages: OrganizerPageGroup {
 
     private struct FormView: Sendable {
         let payment: PaymentView
-        let purposes: [DonorsOption]
+        let purposes: [SelectOption]
         let refunds: [PaymentForm.RefundFields]
         let asksPostmark: Bool
     }
@@ -68,7 +68,7 @@ struct OfflinePaymentPages: OrganizerPageGroup {
         of found: RecordedPayment,
         chosen: String?,
         _ visit: DonorsVisit
-    ) async throws -> [DonorsOption] {
+    ) async throws -> [SelectOption] {
         let unpaid = try await platform.registry[StaffOrders.self]
             .sales(.unpaid, of: found.event, for: visit.user, PageRequest(limit: Self.maxOrdersOffered))
         let others = unpaid.items.map(\.reservation).filter { $0.id != found.order?.id }
@@ -79,7 +79,7 @@ struct OfflinePaymentPages: OrganizerPageGroup {
         for event in visit.overview.events where event.currency == found.payment.money.currency {
             options.append(("gift-\(event.id)", "A gift to " + event.details.name))
         }
-        return options.map { DonorsOption(value: $0.value, text: $0.text, isChosen: $0.value == chosen) }
+        return options.map { SelectOption(value: $0.value, text: $0.text, isChosen: $0.value == chosen) }
     }
 
     private func send(_ kind: PaymentForm, _ call: PageCall) async throws -> PageReply {

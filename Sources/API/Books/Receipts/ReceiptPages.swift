@@ -147,6 +147,8 @@ struct ReceiptPages: OrganizerPageGroup {
 
     private struct View: Sendable {
         let row: Row
+        /// Its position in the organization's series, after which an export can continue.
+        let serial: String?
         let postalAddress: String?
         let replaces: [String]
         let replacedBy: String?
@@ -163,8 +165,10 @@ struct ReceiptPages: OrganizerPageGroup {
 
     private func view(of receipt: Receipt, _ call: PageCall) async throws -> View {
         _ = try await OrganizationVisit(call, as: .manager, platform)
+        let serial: String? = if case .serial(let position)? = receipt.number { "\(position)" } else { nil }
         return View(
             row: Row(receipt),
+            serial: serial,
             postalAddress: receipt.recipient.address?.replacing("\n", with: ", "),
             replaces: receipt.replaces.map(\.description),
             replacedBy: receipt.replacedBy?.description,

@@ -57,11 +57,14 @@ package struct GiftAid: Sendable {
         )
     }
 
+    /// Returns a gift to the organization with its donor, or nil if there is none.
+    package func gift(_ id: UInt64) async throws -> ReceivedGift? {
+        try await GiftReader(of: organization, in: snapshot(), details: .donor).gift(id)
+    }
+
     /// Keeps a gift out of all claims, or admits it again. If it was claimed, the next claim repays it. Idempotent.
     package func setExcluded(_ isExcluded: Bool, gift: UInt64) async throws {
-        guard try await GiftReader(of: organization, in: snapshot(), details: []).gift(gift) != nil else {
-            throw DomainError.notFound
-        }
+        guard try await self.gift(gift) != nil else { throw DomainError.notFound }
         let key = GiftAidKeys.exclusion(gift, of: organization)
         _ = try await services.database.transact { txn in
             try await authorizeChange(in: txn)

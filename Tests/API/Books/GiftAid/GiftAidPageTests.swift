@@ -69,7 +69,13 @@ import Testing
             declaration.text.expect(has: "Written declaration by Berta Benz", "from 2026-03-01 onwards")
             try await browser.open(root + "/declarations").text.expect(has: "Berta Benz")
 
-            let excluded = try await browser.send(browser.open(root + "/exclusions?gift=\(raffle)").form())
+            let exclusion = root + "/exclusions?gift=\(raffle)"
+            try await browser.expectLinks(along: [root + "/next-claim", exclusion])
+            try await browser.expectLinks(along: [home + "/offline-gifts/\(raffle)", exclusion])
+            try await browser.open(root + "/exclusions?gift=7").text.expect(lacks: "Exclude the gift")
+            let question = try await browser.open(exclusion)
+            question.text.expect(has: "Exclude £5.00 from")
+            let excluded = try await browser.send(question.form())
             excluded.text.expect(has: "£5.00", "Include again")
             try await browser.open(root + "/next-claim?from=2001-01-01").text.expect(
                 has: "past five years",
@@ -81,7 +87,8 @@ import Testing
             claim.text.expect(has: "Claim 1", "£50.00", "01/03/26", "Leave it blank", lacks: "£9.00")
             try await browser.open(claim.address + "/schedule.csv").html.expect(has: "Berta,Benz,3 Ring,BA1 1AA")
 
-            try await browser.send(declaration.form(), ["street": "4 Ring"]).text.expect(
+            declaration.html.expect(has: #"value="Berta""#, #"value="3 Ring""#, #"value="BA1 1AA""#)
+            try await browser.send(declaration.form(), Self.home.merging(["street": "4 Ring"]) { $1 }).text.expect(
                 has: "Corrected by staff",
                 "3 Ring"
             )
