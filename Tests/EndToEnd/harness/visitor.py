@@ -129,6 +129,10 @@ class Visitor:
         self.unfold(self.page.locator("main .overflow:not([open]) > summary").first)
         self.activate(self.page.locator("main .overflow[open] :is(a, button, summary)", has_text=name).first)
 
+    def expand(self, text):
+        """Opens the row, the form or the confirmation whose summary has this text."""
+        self.activate(self.page.locator("main details:not([open]) > summary:visible", has_text=text).first)
+
     def unfold(self, summary):
         if summary.is_visible():
             self.activate(summary)
