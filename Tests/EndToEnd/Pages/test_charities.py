@@ -189,7 +189,7 @@ class Treasurer:
         v.navigate("Messages")
         v.fill("Subject", "The robes are ordered")
         v.fill(re.compile("^Message$"), "Thank you all.")
-        v.activate(v.page.get_by_text("Send…"))
+        v.expand("Send…")
         v.press("Send the message")
         [mail] = mails_to(self.cluster, f"{self.donor.username}@example.org", "The robes are ordered")
         assert "hello@choir.example" in mail["Reply-To"], f"replies go to {mail['Reply-To']}"
@@ -204,7 +204,7 @@ class Treasurer:
 
     def refund_a_gift(self):
         v = self.v
-        v.activate(v.page.locator(".records summary", has_text="Dora Giver"))
+        v.expand("Dora Giver")
         v.follow("Refund")
         v.fill("Amount", "10")
         v.press("Refund the gift")

@@ -169,7 +169,7 @@ def test_a_treasurer_thanks_the_donors(scene):
         tess.fill("Subject", "The well is dug")
         tess.fill("Message", "Thank you!\nIt gives water.")
         tess.field("Subject").press("Enter")
-        tess.unfold(tess.page.get_by_text("Send…"))
+        tess.expand("Send…")
         assert treasurer.get(f"{root}/messages")["items"] == [], "the message is sent before its confirmation"
         tess.press("Send the message")
         wait_for(lambda: treasurer.get(f"{root}/messages")["items"][0]["status"] == "sent", "sending")
