@@ -14,27 +14,47 @@ import Testing
         while let address = queue.popLast() {
             let page = try await browser.open(address)
             #expect(page.status == 200, "\(address)")
-            let links = page.menu("Sections") + page.menu("Pages")
+            let links = page.menu("Event") + page.menu("Sections") + page.menu("Pages")
             if !links.isEmpty { pages.append(page) }
             queue += links.map(\.address).filter { seen.insert($0).inserted }
         }
         return pages
     }
 
-    @Test func everyPageOfAnOrganizerHasTheSameSectionsAndATrail() async throws {
+    /// Returns the links at the top level of one of the sidebar's groups.
+    private static func sections(of page: Browser.Window, in group: String = "Sections") -> [String] {
+        let nav = page.html.split(separator: #"<nav aria-label="\#(group)">"#).dropFirst().first ?? ""
+        var (depth, names) = (0, [String]())
+        for tag in nav.matches(of: #/<ul>|</ul>|</nav>|<a [^>]*>([^<]*)/#).prefix(while: { $0.0 != "</nav>" }) {
+            if let name = tag.1 {
+                if depth == 1 { names.append(String(name)) }
+            } else {
+                depth += tag.0 == "<ul>" ? 1 : -1
+            }
+        }
+        return names
+    }
+
+    /// Returns the sidebar's open sections and its current page, such as `Money > Reports > Queries`.
+    private static func position(of page: Browser.Window) -> String {
+        page.html.matches(of: #/<a href="[^"]*" (?:aria-current="page"|class="open-section")[^>]*>([^<]*)/#)
+            .map { String($0.1) }.joined(separator: " > ")
+    }
+
+    @Test func everyPageOfAnOrganizerHasTheSameSectionsAndShowsItsPosition() async throws {
         try await CharityWorld.run { world in
             let pages = try await Self.walk(from: "/organize/\(world.event)", world.browser(world.owner))
             for page in pages {
-                #expect(page.entries(of: "Sections") == Self.sections, "\(page.address)")
-                #expect(page.menu("Trail").first?.address == "/dashboards/\(world.organization)", "\(page.address)")
+                #expect(Self.sections(of: page) == Self.sections, "\(page.address)")
+                #expect(page.menu("Sections").first?.address == "/dashboards/\(world.organization)", "\(page.address)")
                 #expect(page.html.ranges(of: "<h1").count == 1, "\(page.address)")
             }
-            let trails = pages.map { $0.entries(of: "Trail").joined(separator: " > ") }
-            for end in [
-                "Causes and events > Roofs > Gifts", "Donors > Import", "Money > Reports > Queries", "More > Meetings",
-                "More > Helpers and orders > Invoices",
+            let positions = pages.map(Self.position)
+            for start in [
+                "Gifts > Matching > Causes and events", "Donors > Import", "Money > Reports > Queries",
+                "More > Meetings", "More > Helpers and orders > Invoices",
             ] {
-                #expect(trails.contains("River Homes > " + end), "\(trails)")
+                #expect(positions.contains { $0.hasPrefix(start) }, "\(positions)")
             }
         }
     }
@@ -44,7 +64,7 @@ import Testing
             let berta = try await world.client.user("berta")
             try await world.put("/members/\(berta.id)", #"{"role": "member"}"#)
             let pages = try await Self.walk(from: "/organizations/\(world.organization)", world.browser(berta))
-            #expect(pages.first?.entries(of: "Sections") == ["Causes and events", "Money", "Team", "More"])
+            #expect(pages.first.map { Self.sections(of: $0) } == ["Causes and events", "Money", "Team", "More"])
         }
     }
 
@@ -61,7 +81,7 @@ import Testing
             let berta = try await world.client.user("berta")
             try await world.setRole("admin", of: berta)
             let page = try await world.browser(berta).open("/organizations/\(world.organization)")
-            #expect(page.menu("Trail").first?.address == "/console")
+            #expect(page.menu("Main").first?.address == "/console")
             #expect(page.html.contains("/events/\(world.event)") && !page.html.contains("/organize/"))
         }
     }
@@ -81,14 +101,20 @@ import Testing
         }
     }
 
-    @Test func aCauseHasNoDoorUntilItSellsTickets() async throws {
+    @Test func aCauseShowsTicketsAndGuestsOnlyOnceItSellsTickets() async throws {
         try await CharityWorld.run { world in
-            let (browser, door) = (try await world.browser(world.owner), Set(["Tickets", "Sales", "Guests", "Door"]))
-            let before = try await browser.open("/organize/\(world.event)").entries(of: "Pages")
-            #expect(before.contains("Gifts") && door.isDisjoint(with: before))
+            let (browser, start) = (try await world.browser(world.owner), "/organize/\(world.event)")
+            let before = try await browser.open(start)
+            #expect(Self.sections(of: before, in: "Event") == ["Summary", "Gifts", "Balance", "Edit"])
             try await world.create("/v1/events/\(world.event)/ticket-types", #"{"name": "Seat", "price": 100}"#)
-            let after = try await browser.open("/organize/\(world.event)").entries(of: "Pages")
-            #expect(door.isSubset(of: after))
+            let pages = try await Self.walk(from: start, browser).filter { !$0.menu("Event").isEmpty }
+            #expect(Set(pages.flatMap { $0.entries(of: "Event") }).isSuperset(of: ["Sales", "Seating", "Door"]))
+            for page in pages {
+                let sections = Self.sections(of: page, in: "Event")
+                #expect(sections == ["Summary", "Gifts", "Tickets", "Guests", "Balance", "Edit"], "\(page.address)")
+                let names = page.entries(of: "Event") + page.entries(of: "Sections")
+                #expect(Set(names).count == names.count, "\(names)")
+            }
         }
     }
 

@@ -17,8 +17,8 @@ class Document(html.parser.HTMLParser):
 
     def __init__(self, markup):
         super().__init__()
-        self.links, self.trail, self.words = [], [], []
-        self.skipped, self.depth, self.in_trail = {"style", "script", "code", "textarea"}, 0, False
+        self.links, self.sections, self.words = [], [], []
+        self.skipped, self.depth, self.in_sections = {"style", "script", "code", "textarea"}, 0, False
         self.classes, self.is_translated = set(), False
         self.feed(markup)
         self.text = " ".join(self.words)
@@ -31,17 +31,17 @@ class Document(html.parser.HTMLParser):
             if self.classes & {"door", "bare"}:
                 self.skipped |= {"header", "footer"}
         elif tag == "nav":
-            self.in_trail = attributes.get("class") == "trail"
+            self.in_sections = attributes.get("aria-label") == "Sections"
         elif tag == "a" and "hreflang" in attributes:
             self.is_translated = True
         elif tag == "a" and not self.depth and not attributes.get("href", "#").startswith("#"):
             self.links.append(attributes["href"])
-            if self.in_trail:
-                self.trail.append(attributes["href"])
+            if self.in_sections:
+                self.sections.append(attributes["href"])
 
     def handle_endtag(self, tag):
         self.depth -= tag in self.skipped
-        self.in_trail &= tag != "nav"
+        self.in_sections &= tag != "nav"
 
     def handle_data(self, data):
         if not self.depth:

@@ -125,8 +125,8 @@ def test_every_page_leads_back(crawls, role):
             if not crawl.leads_to("/", address, steps=3 if "door" in page.classes else 1):
                 findings.append(f"{address} does not lead to the start page")
             if routes.WORKSPACE.match(route_at(address)) or address.startswith("/console"):
-                if not page.trail or page.trail[0] not in crawl.pages["/"].links:
-                    findings.append(f"the trail of {address} does not begin at a link of the header: {page.trail}")
+                if not page.sections or page.sections[0] not in crawl.pages["/"].links:
+                    findings.append(f"the sidebar of {address} does not begin at a link of the header: {page.sections}")
     expect_none(findings)
 
 
