@@ -86,7 +86,7 @@ struct MeetingTimerState: Record, Hashable {
 extension Meetings {
     /// A daily series has at most 29 occurrences within the longest reminder time. More can only be moved there.
     private static let remindersPerRun = 32
-    /// New time zone rules can move a start, so a timer looks again this long before a reminder.
+    /// New time zone rules can move a start, so a timer looks again this long before it has work.
     private static let recheckLead = Duration.seconds(2 * 3_600)
 
     var timerHandler: JobHandler {
@@ -168,10 +168,11 @@ extension Meetings {
         let reminder = meeting.reminderMinutes.flatMap { minutes in
             state.unreminded(in: timetable, at: now, limit: 1).first?.startsAt.advanced(by: .seconds(-60 * minutes))
         }
-        let recheck = reminder.map { $0.advanced(by: .zero - Self.recheckLead) }.flatMap { $0 > now ? $0 : nil }
         let feedback = state.feedbackAskedUntil.flatMap { timetable.first(from: $0)?.endsAt }
+        guard let next = [reminder, feedback, timetable.last?.endsAt].compactMap(\.self).min() else { return nil }
+        let recheck = next.advanced(by: .zero - Self.recheckLead)
         // Workers do not look for new jobs that were due long ago.
-        return [recheck, reminder, feedback, timetable.last?.endsAt].compactMap(\.self).min().map { max($0, now) }
+        return recheck > now ? recheck : max(next, now)
     }
 
     private func overdue(

@@ -161,6 +161,17 @@ import Testing
         }
     }
 
+    @Test func aMeetingThatNewZoneRulesMakeEarlierEndsOnTime() async throws {
+        try await World.run { world in
+            let id = try await world.create("2027-03-09T10:00") { ($0.reminderMinutes, $0.durationMinutes) = (nil, 60) }
+            var meeting = try await world.view(id).meeting
+            meeting.timeZone = "Europe/Athens"
+            world.model.damage(MeetingKeys.meeting(id).bytes, .bytes(meeting.encoded))
+            for time in ["08:00", "09:00"] { try await world.advance(to: "2027-03-09T" + time) }
+            expect(try await world.facts() == [.feedbackDue(occurrence: World.local("2027-03-09T10:00"))])
+        }
+    }
+
     @Test func newFormatsWaitForTheUpgrade() async throws {
         try await World.run { world in
             world.model.level = .realMoney

@@ -138,6 +138,23 @@ import Testing
         expect(try await scene.reports(id).map { $0.slot?.description } == ["2027-03-27T16:00", "2027-03-28T16:00"])
     }
 
+    /// Rewriting the stored zone has the effect of new rules: the same local time is an hour earlier.
+    @Test func aSlotThatNewZoneRulesMakeEarlierIsOnTime() async throws {
+        let scene = try await Scene()
+        let id = try await scene.create("2027-03-26T16:00")
+        var moved = try await scene.schedule(id)
+        moved.timeZone = "Europe/Athens"
+        scene.world.model.damage(ReportKeys.schedule(id).bytes, .bytes(moved.encoded))
+        try await scene.world.pass(.seconds(3_600))
+        expect(try await scene.schedule(id).nextAt == Instant(rfc3339: "2027-03-27T14:00:00Z"))
+        expect(try await scene.reports(id).isEmpty)
+        try await scene.world.pass(.seconds(3_600))
+        expect(try await scene.reports(id).map { $0.slot?.description } == ["2027-03-27T16:00"])
+        try await scene.passDays(1)
+        expect(try await scene.reports(id).count == 2)
+        expect(try await scene.world.breaches() == [])
+    }
+
     @Test func whatOlderNodesCannotRunWaitsForTheUpgrade() async throws {
         let scene = try await Scene()
         scene.world.model.level = .realMoney

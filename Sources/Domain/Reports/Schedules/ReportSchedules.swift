@@ -85,6 +85,7 @@ package struct ReportSchedules: Sendable {
             }
             try Self.plan(&schedule, from: draft.backdatedTo ?? now)
             try await txn.insert(schedule)
+            try await txn.scheduleRecheck(of: schedule)
             return answer(schedule)
         }
     }
@@ -135,6 +136,7 @@ package struct ReportSchedules: Sendable {
             if schedule == found.record { return (schedule, found.version) }
             schedule.owner = user
             try await txn.save(schedule, replacing: found.record)
+            if schedule.nextAt != found.record.nextAt { try await txn.scheduleRecheck(of: schedule) }
             return (schedule, nil)
         }
         return Stored(committed.value.0, version: committed.value.unchangedSince ?? committed.timestamp)

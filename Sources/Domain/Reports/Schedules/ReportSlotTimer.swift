@@ -11,8 +11,11 @@ struct ReportSlotTimer: Job {
     let schedule: ReportScheduleID
     /// The job does nothing unless this is still the schedule's `nextAt`.
     let due: Instant
+    /// Runs before `due`, and only moves the timer if new time zone rules have made the slot earlier.
+    fileprivate var isRecheck = false
     var subject: UInt64 { schedule.rawValue }
-    var revision: UInt64 { due.milliseconds }
+    /// A recheck has its own identity, so that verification does not take it for the timer.
+    var revision: UInt64 { due.milliseconds - (isRecheck ? 1 : 0) }
     var unknownFields = UnknownFields()
 
     init(_ schedule: ReportScheduleID, due: Instant) {
@@ -23,15 +26,20 @@ struct ReportSlotTimer: Job {
     init(from reader: inout RecordReader) throws(RecordError) {
         schedule = try reader.id(1)
         due = try reader.instant(2)
+        isRecheck = try reader.flag(ifPresent: 3) ?? false
     }
 
     func write(to writer: inout RecordWriter) {
         writer.id(1, schedule)
         writer.instant(2, due)
+        writer.flag(3, isRecheck ? true : nil)
     }
 
     /// The delay of a slot whose organization's queue is full.
     private static let fullQueueDelay = Duration.seconds(600)
+
+    /// How long before a slot its time is computed again.
+    fileprivate static let recheckLead = Duration.seconds(2 * 3_600)
 
     /// New rules of the time zone can move the slot before `due`. The slot before it is about a day earlier.
     private var earliest: Instant { due.advanced(by: .seconds(-12 * 3_600)) }
@@ -44,7 +52,13 @@ struct ReportSlotTimer: Job {
                 guard let old = try await txn.record(ReportSchedule.self, at: key)?.record, old.nextAt == job.due
                 else { return }
                 var schedule = old
-                if try await txn.isHidden(schedule.organization) {
+                if job.isRecheck {
+                    guard let slot = try old.slots(from: job.earliest).first(where: { _ in true }),
+                        slot.instant < job.due
+                    else { return }
+                    // Workers do not look for new jobs that were due long ago.
+                    schedule.nextAt = min(job.due, max(slot.instant, try await txn.now()))
+                } else if try await txn.isHidden(schedule.organization) {
                     schedule.pause(.hidden)
                 } else if try await reports.access.organizers.mayOrganize(
                     schedule.owner,
@@ -56,6 +70,7 @@ struct ReportSlotTimer: Job {
                     schedule.pause(.ownerLeft)
                 }
                 try await txn.save(schedule, replacing: old)
+                try await txn.scheduleRecheck(of: schedule)
             }
         }
     }
@@ -100,7 +115,24 @@ extension ReportSchedule {
     mutating func pause(_ reason: PauseReason) { (pauseReason, nextAt) = (reason, nil) }
 }
 
+extension FeatureLevel {
+    /// Older nodes would take a recheck for the timer, and make the report early.
+    fileprivate static let slotRechecks: FeatureLevel = 6
+}
+
 extension Transaction {
+    /// Call it after setting ``ReportSchedule/nextAt``. The recheck of an earlier value stays, and does nothing.
+    func scheduleRecheck(of schedule: ReportSchedule) async throws(TransactionError) {
+        guard level >= .slotRechecks, let next = schedule.nextAt else { return }
+        let time = next.advanced(by: .zero - ReportSlotTimer.recheckLead)
+        guard try await now() < time else { return }
+        var recheck = ReportSlotTimer(schedule.id, due: next)
+        recheck.isRecheck = true
+        // The schedule may have had this time before.
+        cancel(recheck, at: schedule.home, due: time)
+        try self.schedule(recheck, at: schedule.home, due: time)
+    }
+
     /// Counts a finished report for its schedule, and pauses a schedule that keeps failing.
     func countForSchedule(_ report: Report) async throws(TransactionError) {
         guard let id = report.schedule,
