@@ -7,7 +7,8 @@ struct SecurityLogRoutes: RouteGroup {
     static let about = """
         Sensitive actions are logged in the commit that makes them: \
         \(SensitiveAction.all.map { "`\($0.activity.name)`" }.joined(separator: ", ")). With \
-        `security.staffLogins: strict`, they need a login within the last 15 minutes.
+        `security.staffLogins: strict`, they need a login within the last 15 minutes. So do `query-run` and \
+        `namespace-exported`, whose repetitions a node logs at most once an hour.
         """
     static let problems: [ProblemKind] = []
 

@@ -13,17 +13,30 @@ package final class SecurityMonitor: Service {
     private struct Key: Hashable {
         let action: ActivityAction
         let actor: UserID?
+        var keyID: UInt64?
+    }
+
+    private struct Reader: Hashable {
+        let read: BulkRead
+        let source: String
+        let account: String
+        let keyID: UInt64?
+        let client: String?
     }
 
     /// The most tallies of one kind that name an account. Further accounts share one without a name.
     package static let maxAccountsPerAction = 20
     private static let flushInterval = Duration.seconds(60)
     private static let flushesPerSweep = 60
+    private static let bulkReadInterval = Duration.seconds(3_600)
+    private static let maxReaders = 10_000
 
     /// Nil on a node without users.
     private let services: Services?
     private let logger = NIOLockedValueBox<Logger?>(nil)
     private let tallies = NIOLockedValueBox<[Key: SecurityLog.Tally]>([:])
+    /// When each reader's bulk read was last logged.
+    private let readers = NIOLockedValueBox<[Reader: Instant]>([:])
 
     init(_ services: Services?) { self.services = services }
 
@@ -54,6 +67,24 @@ package final class SecurityMonitor: Service {
         tally.keyID = context.caller?.key?.id.rawValue
         guard count(tally, client: context.remoteAddress) == 1 else { return }
         line(.notice, tally.action.name, ["account": context.caller?.id, "client": context.remoteAddress])
+    }
+
+    /// Logs a caller's reads of a source from one address at most once an hour, so that polling cannot bury other entries.
+    func bulkRead(_ read: BulkRead, of source: String, by caller: Caller, client: String?) {
+        let keyID = caller.key?.id.rawValue
+        let reader = Reader(read: read, source: source, account: caller.id, keyID: keyID, client: client)
+        guard let now = services?.now else { return }
+        let isFirst = readers.withLockedValue { readers in
+            if let last = readers[reader], now < last.advanced(by: Self.bulkReadInterval) { return false }
+            if readers.count >= Self.maxReaders { readers = [:] }
+            readers[reader] = now
+            return true
+        }
+        guard isFirst else { return }
+        var tally = SecurityLog.Tally(read.activity, in: .actions, by: caller.user)
+        tally.keyID = keyID
+        count(tally, client: client)
+        line(.notice, read.activity.name, ["account": caller.id, "client": client, "subject": source])
     }
 
     /// Writes a line for each sensitive action of a request that has taken effect, or may have.
@@ -90,7 +121,7 @@ package final class SecurityMonitor: Service {
     @discardableResult
     private func merge(_ new: SecurityLog.Tally) -> UInt64 {
         tallies.withLockedValue { tallies in
-            var key = Key(action: new.action, actor: new.actor)
+            var key = Key(action: new.action, actor: new.actor, keyID: new.keyID)
             if tallies[key] == nil, tallies.keys.count(where: { $0.action == new.action }) >= Self.maxAccountsPerAction
             {
                 key = Key(action: new.action, actor: nil)

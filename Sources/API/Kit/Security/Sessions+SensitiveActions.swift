@@ -19,7 +19,7 @@ extension Sessions {
         return response
     }
 
-    private func credential(of caller: Caller) -> ActingLogin.Credential {
+    func credential(of caller: Caller) -> ActingLogin.Credential {
         if caller.key != nil { return .apiKey }
         if let session = caller.session, let user = caller.user { return .session(session, of: user) }
         // Outside a browser, an operator's token is never renewed, so it is as recent as its lifetime.

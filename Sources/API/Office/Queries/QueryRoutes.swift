@@ -25,10 +25,12 @@ struct QueryRoutes: RouteGroup {
     static let problems = [ProblemKind.invalidQuery] + QueryLimitError.allCases.map(\.kind)
 
     private let queries: Queries
+    private let sessions: Sessions
 
     init?(_ services: APIServices) {
         guard let platform = services.platform else { return nil }
         queries = platform.queries
+        sessions = services.sessions
     }
 
     var routes: [Route] {
@@ -48,7 +50,10 @@ struct QueryRoutes: RouteGroup {
                 problems: Self.problems + [.forbidden]
             ) { call in
                 let user = try call.user()
-                return try await queries.run(call.body.query, call.body.scope(for: user), by: user)
+                let scope = call.body.scope(for: user)
+                return try await sessions.perform(.query, of: scope.organization.description, call.context) {
+                    try await queries.run(call.body.query, scope, by: user)
+                }
             }
         ]
     }

@@ -19,12 +19,14 @@ struct QueryEditorPages: PageGroup {
         """
 
     private let lookup: ReportLookup
+    private let sessions: Sessions
     private var platform: Platform { lookup.platform }
     private var definitions: ReportDefinitions { platform.reportDefinitions }
 
     init?(_ services: PageServices) {
         guard let lookup = ReportLookup(services) else { return nil }
         self.lookup = lookup
+        sessions = services.api.sessions
     }
 
     var routes: [PageRoute] {
@@ -169,7 +171,9 @@ struct QueryEditorPages: PageGroup {
             timeZone: options.zone.name
         )
         do {
-            let preview = try await platform.reports.preview(query, scope, rows: Self.previewRows, by: call.user())
+            let preview = try await sessions.perform(.query, of: scope.organization.description, call.context) {
+                try await platform.reports.preview(query, scope, rows: Self.previewRows, by: call.user())
+            }
             return try await editor(subject, call, preview: preview)
         } catch let limit as QueryLimitError {
             let advice = limit == .sumTooLarge ? "" : " “Create the report” has higher limits than the preview."

@@ -77,7 +77,8 @@ extension NamespaceRoutes {
         }
         let refusals = ProblemKind.of(.quotaExceeded, .conflict)
         return [
-            scoped(route(export, self.export), .read), scoped(route(load, self.load), .write, problems: refusals),
+            scoped(route(export, self.export), .read, problems: [.recentLoginNeeded]),
+            scoped(route(load, self.load), .write, problems: refusals),
             scoped(route(revert, self.revert), .write, problems: refusals + [.snapshotTooOld]),
         ]
     }
@@ -86,7 +87,9 @@ extension NamespaceRoutes {
         let range = try KeyQuery(request)
         let cursor = try range.cursor
         let at = if let timestamp = cursor?.timestamp { timestamp } else { try await timestamps.timestamp(range.query) }
-        let page = try await view.export(range.selection, at: at, cursor: cursor?.key, limit: range.limit)
+        let page = try await sessions.perform(.namespaceExport, of: view.namespace.name, context) {
+            try await view.export(range.selection, at: at, cursor: cursor?.key, limit: range.limit)
+        }
         return try KeyValuePageResponse(page).response(in: view.budget)
     }
 

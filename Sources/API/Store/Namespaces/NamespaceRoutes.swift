@@ -30,12 +30,14 @@ package struct NamespaceRoutes: CoreRouteGroup {
     package static let keyPattern = root + "/kv/**"
 
     let service: NamespaceService
+    let sessions: Sessions
     let authentication: Authentication
     let timestamps: TimestampResolver
 
     init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
         service = platform.namespaces
+        sessions = services.sessions
         authentication = services.sessions.authentication
         timestamps = TimestampResolver(database: service.database)
     }

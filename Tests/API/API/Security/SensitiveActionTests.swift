@@ -1,4 +1,5 @@
 import Domain
+import HTTPTypes
 import KVStore
 import ModelStore
 import TestAssertions
@@ -103,6 +104,53 @@ import Testing
             // Two API keys, the end of the requirement, the bank details and the event.
             let mails = try await scene.site.mails(to: "olga@example.org", "organization-security-change")
             #expect(mails.count == 5)
+        }
+    }
+
+    @Test(arguments: [false, true]) func bulkReadsAreCheckedEachTimeAndLoggedOnceAnHour(isStrict: Bool) async throws {
+        try await StaffScene.run(isStrict: isStrict) { scene in
+            let ada = try await scene.client.user("ada")
+            try await scene.promote(ada)
+            try await scene.must(#"POST /namespaces {"name": "shop"}"#)
+            let old = try await scene.signIn(ada)
+            scene.wait(minutes: 15)
+            let (query, export) = (#"POST /queries {"query": "select at from gifts"}"#, "GET /namespaces/shop/export")
+            let preview = "/reports/of/\(ada.id)/queries/new step=preview&format=csv&query=select at from gifts"
+            func logged() async throws -> [String] {
+                let actions = try await scene.log().compactMap { $0["action"].string }
+                return actions.filter { ["query-run", "namespace-exported"].contains($0) }.sorted()
+            }
+
+            for request in [query, export] {
+                expect(try await scene.send(request, as: old.user).code == (isStrict ? "recent-login-needed" : nil))
+            }
+            expect(try await Self.visit(preview, in: old.browser).status == (isStrict ? 403 : 200))
+            expect(try await logged().count == (isStrict ? 0 : 2))
+
+            let recent = try await scene.signIn(ada)
+            for request in [query, export, query, export] { try await scene.must(request, as: recent.user) }
+            expect(try await Self.visit(preview, in: recent.browser).status == 200)
+            expect(try await logged() == ["namespace-exported", "query-run"])
+
+            scene.wait(minutes: 60)
+            try await scene.must(query, as: scene.signIn(ada).user)
+            expect(try await logged() == ["namespace-exported", "query-run", "query-run"])
+        }
+    }
+
+    @Test func scriptsExportANamespaceWithoutALogin() async throws {
+        try await StaffScene.run { scene in
+            try await scene.must(#"POST /namespaces {"name": "shop"}"#)
+            let draft = #"{"name": "A", "namespace": "shop", "scopes": ["read"]}"#
+            let key = try await scene.send("POST /api-keys " + draft).json
+            scene.wait(minutes: 60)
+            try await scene.must("GET /namespaces/shop/export")
+            let bearer = "Bearer " + (key["secret"].string ?? "")
+            expect(
+                try await scene.client.send(.get, "/v1/namespaces/shop/export", [.authorization: bearer]).status == 200
+            )
+            let entries = try await scene.log().filter { $0["action"].string == "namespace-exported" }
+            #expect(Set(entries.map { $0["apiKeyId"].string }) == [nil, key["id"].string])
         }
     }
 
