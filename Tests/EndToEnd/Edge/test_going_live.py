@@ -82,6 +82,8 @@ def test_the_checklist_leads_to_the_first_gift(host: Host) -> None:
     expected = {"site", "client-addresses", "metrics", "mode", "mail", "second-factor", "backup", "site-owner"}
     expected |= {"operator-login", "staff-logins"}
     check(warned == expected, "with --strict it fails, and names the missing steps", output)
+    listed = {each["name"] for each in cluster.operator.must("GET", "/v1/cluster/checks")["checks"]}
+    check(not listed & {"operator-login", "staff-logins"}, "an earlier release's doctor does not see the advice", listed)
     cluster.kill()
 
     sandbox = Sandbox(host, api_key="sk_live_trial")

@@ -68,16 +68,24 @@ package enum CheckCatalog {
 
     /// Checks of the operator's choices, and of procedures that the operator has begun.
     package static let advice = [
-        "client-addresses", "common-passwords", "feature-level", "incidents", "listing", "metrics", "namespace-waiting",
+        "client-addresses", "common-passwords", "feature-level", "listing", "metrics", "namespace-waiting",
         "pooling", "ready-membership", "ready-restore", "second-factor", "site-owner", "test-money", "time-zones",
-        "operator-login", "staff-logins",
     ]
+
+    /// Checks of settings that an upgrade does not turn on. Earlier releases of `galactl doctor --strict` fail on every
+    /// warning among a response's `checks`, so theirs are in its `advice`.
+    package static let newSettings = ["incidents", "operator-login", "staff-logins"]
 
     /// Returns nil unless the result is an incident if it lasts.
     package static func rule(for check: SetupCheck) -> Rule? {
         guard check.status != .ok, let rule = rules.first(where: { $0.checks.contains(check.name) }) else { return nil }
         return check.status == .failed || rule.includesWarnings ? rule : nil
     }
+}
+
+extension SetupCheck {
+    /// See ``CheckCatalog/newSettings``.
+    package var isAdvice: Bool { status == .warning && CheckCatalog.newSettings.contains(name) }
 }
 
 extension CheckCatalog.Rule {

@@ -12,12 +12,15 @@ extension ClusterInspector {
     /// The body of `GET /v1/cluster/diagnostics`.
     package func diagnosticsJSON() async -> JSON {
         let checks = await (self as? any NodeDiagnostics)?.diagnostics() ?? []
-        let items = checks.map { check in
+        func item(_ check: SetupCheck) -> JSON {
             JSON.object([
                 ("name", .string(check.name)), ("status", .string(check.status.rawValue)),
                 ("detail", .string(check.detail)),
             ])
         }
-        return .object([("checks", .array(items))])
+        return .object([
+            ("checks", .array(checks.filter { !$0.isAdvice }.map(item))),
+            ("advice", .array(checks.filter(\.isAdvice).map(item))),
+        ])
     }
 }

@@ -93,7 +93,9 @@ package struct OperatorOperations: CoreRouteGroup {
             .init(name: "status", schema: Schema.string().described("`ok`, `warning` or `failed`."), isRequired: true),
             .init(name: "detail", schema: .string(), isRequired: true),
         ])
-        let report = Schema.object([.init(name: "checks", schema: .list(of: check), isRequired: true)])
+        let report = Schema.object(
+            ["checks", "advice"].map { .init(name: $0, schema: .list(of: check), isRequired: true) }
+        )
         var operation = Operation(
             .get("/v1/cluster/diagnostics"),
             "Checks this node's certificates and its connections to other nodes.",
