@@ -1,7 +1,7 @@
 """Follows docs/operating/logs.md on three nodes from the package and a collector, with both Debian releases.
 
-One request is found on several nodes. Lines outlast an outage of the collector, and queued ones a reboot too. A sender
-with another authority's certificate is refused, and rotation removes old lines.
+One request is found on several nodes. Lines outlast an outage of the collector, and a node's reboot during it. A sender
+with another key is refused, and rotation removes old lines.
 
 Needs root and a Debian mirror.
 """
@@ -40,10 +40,10 @@ def follow(machine, heading):
         do(machine, f"set -e\n{block}")
 
 
-def with_rsyslog(cache, suite, package):
+def with_ssh(cache, suite, package):
     base = base_system(cache, suite, package)
-    if not list(base.glob("var/cache/apt/archives/rsyslog-relp_*")):
-        for command in ("update", "install --yes --download-only rsyslog rsyslog-relp logrotate"):
+    if not list(base.glob("var/cache/apt/archives/openssh-server_*")):
+        for command in ("update", "install --yes --download-only openssh-server logrotate"):
             run("chroot", str(base), "apt-get", *command.split(), env=ENVIRONMENT)
     return base
 
@@ -52,20 +52,19 @@ def with_rsyslog(cache, suite, package):
 def systems(host, options, cache, package):
     network, machines = Network("gala-logs", 4), []
     try:
-        bases = {suite: with_rsyslog(cache, suite, package) for suite in ("bookworm", "trixie")}
+        bases = {suite: with_ssh(cache, suite, package) for suite in ("bookworm", "trixie")}
         suites = ("trixie", "bookworm", "trixie")
         form_cluster(machines, [bases[suite] for suite in suites], host.directory, network, HOSTS[:3], package)
         nodes = machines.copy()
         collector = Machine(bases[options.collector or "trixie"], host.directory, network.places[3], network.path(4))
         machines.append(collector)
         collector.start()
-        follow(nodes[0], "Create certificates for the logs")
-        for machine, name in zip(machines, NAMES, strict=True):
+        for machine in machines:
             with open(machine.root / "etc/hosts", "a") as hosts:
                 hosts.write(f"{network.addresses[3]} {HOSTS[3]}\n127.0.1.1 {machine.name}\n")
-            shutil.copytree(nodes[0].root / "root/logs" / name, machine.root / "etc/rsyslog.d/gala")
         follow(collector, "Set up the collector")
         for node in nodes:
+            shutil.copytree(collector.root / "root/send-logs", node.root / "etc/send-logs")
             follow(node, "Send each node's logs")
             follow(node, "Retention and personal data")
         do(nodes[0], blocks("logs", "Follow a request")[1])
@@ -78,10 +77,10 @@ def systems(host, options, cache, package):
 
 def test_earlier_lines_and_those_of_systemd_arrive(systems):
     for node in systems.nodes:
-        started = f" {node.name} systemd Started gala.service"
+        started = f" {node.name} systemd[1]: Started gala.service"
         eventually(lambda started=started: started in systems.collected(), f"the start of {node.name} is collected")
     assert "a new cluster begins" in systems.collected()
-    assert "rsyslog.service" not in systems.collected(), "other services' lines are sent"
+    assert "send-logs.service" not in systems.collected(), "other services' lines are sent"
 
 
 def test_one_request_is_found_on_several_nodes(systems):
@@ -100,28 +99,19 @@ def test_one_request_is_found_on_several_nodes(systems):
     say("\n".join(["for example:", *lines[:3]]))
     for node in systems.nodes:
         assert node.call("grep -rq requestId /var/log --exclude-dir journal").returncode == 1, "a node keeps a copy"
+        assert do(node, "systemctl show --property LogRateLimitIntervalUSec --value gala").strip() == "0"
 
 
 @pytest.mark.parametrize("outage", ["stop", "end"])
 def test_lines_outlast_an_outage_of_the_collector(systems, outage):
-    def failures(index):
-        # Not "suspended", which Debian 12's rsyslog may omit soon after an earlier outage.
-        return do(systems.nodes[index], "journalctl --unit rsyslog").count("error opening connection")
-
-    def is_queueing(index):
-        systems.site(index, "unacknowledged").ask("GET", "/v1/events")
-        return failures(index) > before[index]
-
-    before = [failures(index) for index in (0, 1)]
     getattr(systems.collector, outage)()
-    # As the manual says, a reboot loses what was sent before rsyslog noticed. The third node must lose nothing at all.
-    for index in (0, 1):
-        eventually(lambda index=index: is_queueing(index), f"node {index + 1} notices the outage")
     requests = {f"{outage}-{index}-{number}": index for index in range(3) for number in range(10)}
     for request, index in requests.items():
         systems.site(index, request).ask("GET", "/v1/events")
-    for index in (0, 1):
-        systems.nodes[index].stop()
+    # The first node reboots, and the second is cut off, before either has noticed the outage.
+    for index, ending in enumerate(("stop", "end")):
+        do(systems.nodes[index], "journalctl --sync")
+        getattr(systems.nodes[index], ending)()
         systems.nodes[index].start()
         eventually(systems.site(index, "ready").is_ready, f"node {index + 1} has rebooted")
     systems.collector.start()
@@ -133,25 +123,26 @@ def test_lines_outlast_an_outage_of_the_collector(systems, outage):
     eventually(lambda: not missing(), f"all {len(requests)} requests of the outage are collected", 240)
 
 
-def test_a_certificate_of_another_authority_is_refused(systems):
-    node, folder = systems.nodes[2], "/etc/rsyslog.d/gala"
+def test_only_the_key_is_accepted_and_it_only_appends(systems):
+    node, folder = systems.nodes[2], "/etc/send-logs"
 
     def refusals():
-        return do(systems.collector, "journalctl --unit rsyslog").count("certificate verify failed")
+        return do(node, "journalctl --unit send-logs").count("Permission denied")
 
-    before = refusals()
-    do(node, f"cp -a {folder} right && cd /etc/gala && cp node.pem {folder}/own.pem && cp node.key {folder}/own.key")
-    do(node, "systemctl restart rsyslog")
+    ssh = f"ssh -T -i {folder}/key -o UserKnownHostsFile={folder}/known_hosts gala-logs@{HOSTS[3]}"
+    result = node.call(f"echo cut short | gzip | head -c -4 | {ssh} cat {FILE}")
+    assert result.returncode != 0 and not result.stdout, "the key runs another command"
+    assert "cut short" not in systems.collected(), "an incomplete batch is stored"
+    do(node, f"mkdir right && mv {folder}/key* right && ssh-keygen -q -t ed25519 -N '' -f {folder}/key")
     systems.site(2, "stranger").ask("GET", "/v1/events")
-    eventually(lambda: refusals() > before, "the collector refuses the cluster's own certificate")
-    assert "stranger" not in systems.collected()
-    do(node, f"cp right/* {folder} && systemctl restart rsyslog")
-    eventually(lambda: "stranger" in systems.collected(), "the line arrives with the right certificate")
+    eventually(refusals, "the collector refuses another key")
+    do(node, f"cp right/* {folder}")
+    eventually(lambda: "stranger" in systems.collected(), "the line arrives with the right key")
 
 
 def test_rotation_removes_old_lines(systems):
     collector, rotate = systems.collector, "logrotate --force /etc/logrotate.d/gala"
-    assert do(collector, f"stat -c '%U %a' {FILE}").strip() == "root 600"
+    assert do(collector, f"stat -c '%U %a' {FILE}").strip() == "gala-logs 600"
     search = blocks("logs", "Follow a request")[0].replace(EXAMPLE_ID, "gift-0")
     for day in range(1, 32):
         assert do(collector, search), f"a line is gone after {day - 1} rotations"
