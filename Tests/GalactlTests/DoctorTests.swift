@@ -41,20 +41,22 @@ import Testing
         )
     }
 
-    @Test(arguments: ["incidents", "operator-login", "staff-logins", "metrics"])
-    func adviceOnNewSettingsDoesNotFailAStrictRun(check: String) async throws {
+    @Test(arguments: [true, false]) func adviceOnNewSettingsDoesNotFailAStrictRun(isAdvice: Bool) async throws {
+        let warning = #"{"name": "a", "status": "warning", "detail": "set it"}"#
         let node = try ScriptedNode { request in
             switch request {
             case "GET /v1/cluster": (200, #"{"cluster": "c", "answeredBy": "1", "partitions": [], "nodes": []}"#)
             case "GET /v1/cluster/diagnostics": Self.notFound
             case "GET /v1/cluster/checks":
-                (200, #"{"checks": [{"name": "\#(check)", "status": "warning", "detail": "set it"}]}"#)
+                (200, isAdvice ? #"{"checks": [], "advice": [\#(warning)]}"# : #"{"checks": [\#(warning)]}"#)
             default: (200, "")
             }
         }
         defer { node.end() }
         let doctor = try Doctor.parse(["--strict", "--endpoint", node.endpoint, "--token", "t", "--timeout", "600"])
-        guard check == "metrics" else { return try await doctor.run() }
+        let warnings = try await doctor.findings().filter(\.isWarning).map(\.text)
+        #expect(warnings == ["a: set it"])
+        if isAdvice { return try await doctor.run() }
         await #expect(throws: Failure.self) { try await doctor.run() }
     }
 

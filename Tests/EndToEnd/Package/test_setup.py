@@ -5,6 +5,7 @@
           an owner's password changes no bank account; a promotion is mailed and logged; a lost phone is replaced
   without the site, it asks for no mail server or Stripe key
   backups two destinations run side by side and are drilled; a bucket's rules are checked; a former one is not expected
+          the services use API keys, which the set-up replaces once they are revoked
   three   a cluster goes live through options and the file for the other nodes
 
 The machines and the browser are in network namespaces without a route to the outside.
@@ -268,11 +269,14 @@ def test_one_server(own_host, base, package):
         findings = json.loads(do(machine, "galactl doctor --output json"))
         warnings = [finding["text"] for finding in findings if finding["isWarning"]]
         check([text.split(":")[0] for text in warnings] == ["site-owner"], "only the legal texts are left", warnings)
+        keys = json.loads(do(machine, "galactl api-key list --output json"))
+        check(len(keys) == 2, "the services' keys are carried over", keys)
+        expect_backups(machine, "/srv/backups")
         machine.stop()
         machine.start()
         eventually(site.is_ready, "the site is back after a reboot")
         assert site.raised(cause) == 4000
-        do(machine, "galactl verify")
+        do(machine, "systemctl start gala-verify")
         do(machine, "apt-get purge --yes gala && systemctl restart caddy")
     finally:
         machine.end()
@@ -344,6 +348,25 @@ def check_drills(machine):
     check(not do(machine, "find /var/tmp /srv/missing -name 'gala-drill-*'"), "both drills pass, and leave nothing")
 
 
+def check_service_keys(machine):
+    def succeeds(unit):
+        return machine.call(f"systemctl reset-failed {unit}; systemctl start {unit}").returncode == 0
+
+    def keys():
+        return json.loads(do(machine, "galactl api-key list --output json"))
+
+    units = ("gala-verify", "gala-backup")
+    check(sorted(key["scopes"] for key in keys()) == [["backup"], ["cluster"]], "repetitions have added no key", keys())
+    for key in keys():
+        do(machine, f"galactl api-key revoke {key['id']}")
+    check(not any(map(succeeds, units)), "a revoked key stops its service")
+    do(machine, "mv /etc/gala/verify/api-key /etc/gala/verify/revoked")
+    check(succeeds("gala-verify"), "without a key, as after an upgrade, the operator's account is used")
+    check("service-keys: gala-verify.timer" in machine.call("galactl doctor").stdout, "and doctor advises a key")
+    do(machine, "galactl setup")
+    check(len(keys()) == 2 and succeeds("gala-verify"), "the set-up replaces both keys")
+
+
 def test_backups(own_host, base, package, weed):
     machine = Machine(base, own_host.directory, "gala-backups")
     bucket = "s3://backups/gala"
@@ -365,6 +388,7 @@ def test_backups(own_host, base, package, weed):
         expect_backups(machine, "/srv/one", bucket)
         check(not do(machine, "find /srv/one -maxdepth 1 -name '*Z'"), "no trial backup stays for ever")
         check_drills(machine)
+        check_service_keys(machine)
 
         # A follower that cannot start is tried again, beyond systemd's usual five starts.
         do(machine, "mv /srv/one /srv/away && systemctl restart gala-backup-follow")

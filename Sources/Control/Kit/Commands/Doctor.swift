@@ -18,13 +18,14 @@ struct Doctor: AsyncParsableCommand {
     )
 
     struct Finding: Encodable {
-        let subject: String
+        var subject: String
         let isGood: Bool
         let text: String
         var isWarning = false
+        /// A warning about something that earlier releases lacked. An upgrade must not fail a monitor that runs `--strict`.
+        var isAdvice = false
 
         var mark: String { isWarning ? "warn" : isGood ? "ok" : "!!" }
-        var isAdvice: Bool { Doctor.advisoryChecks.contains { text.hasPrefix($0 + ": ") } }
     }
 
     private struct SetupChecks: Decodable {
@@ -35,12 +36,10 @@ struct Doctor: AsyncParsableCommand {
         }
 
         let checks: [Check]
+        let advice: [Check]?
     }
 
-    /// These advise settings that earlier releases lacked. An upgrade must not fail a monitor that runs `--strict`.
-    private static let advisoryChecks = ["incidents", "operator-login", "staff-logins"]
-
-    @Flag(help: "Also exit with 1 if there is a warning, other than incidents, operator-login and staff-logins.")
+    @Flag(help: "Also exit with 1 if there is a warning, other than advice on stricter settings.")
     var strict = false
 
     @OptionGroup var connection: ConnectionOptions
@@ -70,7 +69,17 @@ struct Doctor: AsyncParsableCommand {
             findings += compareTimeZones(in: findings)
             let waiting = await cluster.pendingWork().lines
             return findings + compare(views) + waiting.map { Finding(subject: "jobs", isGood: false, text: $0) }
-                + merged(setup, nodeCount: views.count)
+                + merged(setup, nodeCount: views.count) + serviceKeyAdvice
+        }
+    }
+
+    /// The nodes cannot tell which credentials this machine's services have.
+    private var serviceKeyAdvice: [Finding] {
+        guard connection.endpoint == nil, let credentials = Credentials.find(),
+            credentials.path == Installation.credentialsFile, credentials.password != nil
+        else { return [] }
+        return ServiceKey.all.compactMap { $0.advice(for: Installation()) }.map {
+            Finding(subject: "this machine", isGood: true, text: "service-keys: " + $0, isWarning: true, isAdvice: true)
         }
     }
 
@@ -121,14 +130,17 @@ struct Doctor: AsyncParsableCommand {
         guard response.status == 200,
             let report = try? JSONDecoder().decode(SetupChecks.self, from: Data(response.body))
         else { throw Failure.failed("cannot check the set-up: " + ClusterConnection.problem(response)) }
-        return report.checks.map {
+        func finding(_ check: SetupChecks.Check, isAdvice: Bool) -> Finding {
             Finding(
                 subject: endpoint,
-                isGood: $0.status != "failed",
-                text: "\($0.name): \($0.detail)",
-                isWarning: $0.status == "warning"
+                isGood: check.status != "failed",
+                text: "\(check.name): \(check.detail)",
+                isWarning: check.status == "warning",
+                isAdvice: isAdvice
             )
         }
+        return report.checks.map { finding($0, isAdvice: false) }
+            + (report.advice ?? []).map { finding($0, isAdvice: true) }
     }
 
     private func compareTimeZones(in findings: [Finding]) -> [Finding] {
@@ -144,7 +156,9 @@ struct Doctor: AsyncParsableCommand {
         return findings.compactMap { finding in
             guard counts[finding.text] == nodeCount else { return finding }
             guard seen.insert(finding.text).inserted else { return nil }
-            return Finding(subject: "set-up", isGood: finding.isGood, text: finding.text, isWarning: finding.isWarning)
+            var shared = finding
+            shared.subject = "set-up"
+            return shared
         }
     }
 

@@ -104,11 +104,14 @@ struct Installation {
 
     // MARK: Services
 
-    func withCluster<Value>(_ body: (ClusterConnection) async throws -> Value) async throws -> Value {
+    func withCluster<Value>(
+        options: [String] = [],
+        _ body: (ClusterConnection) async throws -> Value
+    ) async throws -> Value {
         guard let credentials: Credentials = try read(Self.credentialsFile) else {
             throw Failure.failed("\(Self.credentialsFile) does not exist: use the node that has it, or --from")
         }
-        return try await ConnectionOptions.parse([])
+        return try await ConnectionOptions.parse(options)
             .withCluster(defaultTimeout: LedgerMode.timeoutSeconds, credentials: credentials, body)
     }
 

@@ -143,6 +143,7 @@ struct Setup: AsyncParsableCommand {
     private func setUpBackups(_ title: String, _ dialogue: Dialogue, _ installation: Installation) async throws {
         let level = try await installation.withCluster { try await BackupClient($0).status().level }
         try await dialogue.step(title) {
+            if level >= ServiceKey.level { try await ServiceKey.provideAll(installation, say: dialogue.say) }
             try backups.run(dialogue, installation, level: level)
         }
         let view = try await installation.withCluster { try ClusterView(await $0.request(.GET, "/v1/cluster")) }
