@@ -303,6 +303,9 @@ import Testing
             expect(try await site.submit("/console/reconciliation", [:]).html.contains("?charge=\(kept)"))
             if usesPage {
                 let (page, fields) = ("/console/reconciliation?charge=", ["step": "assign", "eventId": site.event])
+                let option = "<option value=\"\(site.event)\""
+                expect(try await site.admin.open(page + kept).html.contains(option))
+                expect(try await !site.admin.open(page + kept + "&q=nothing").html.contains(option))
                 let refused = try await site.submit(page + kept, fields)
                 #expect(refused.text.contains("the payer of this charge is not known"), "\(refused.text)")
                 _ = try await site.admin.send(refused.form(), fields.merging(["email": "ada@example.org"]) { $1 })

@@ -30,6 +30,7 @@ def join(site, founder, visitor, name, role):
     """Invites somebody, who signs up and accepts."""
     address = f"{name}@example.test"
     founder.go(site.home + "/team")
+    founder.expand("Invite someone")
     founder.fill("Email address", address)
     founder.page.check(f"input[name=role][value={role}]")
     founder.press("Send the invitation")
@@ -96,6 +97,7 @@ def promote(site, admin):
     """Olive becomes an admin first, so that there is another one to tell."""
     for name in ("olive", "dan"):
         admin.go(f"/console/moderation/users?q={name}")
+        admin.choose_action("Make an admin")
         admin.tick("I know who owns this account")
         admin.press("Make an admin")
     site.expect_mail("olive@example.test", "The site has a new admin (Dan)")

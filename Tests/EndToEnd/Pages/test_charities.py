@@ -113,6 +113,7 @@ class Treasurer:
     def invite_a_colleague(self):
         v, name = self.v, f"{self.person.username}-colleague"
         v.navigate("Team")
+        v.expand("Invite someone")
         v.fill("Email address", f"{name}@example.org")
         v.tick("Door staff")
         v.press("Send the invitation")

@@ -36,10 +36,6 @@ def fill(visitor, fields):
         visitor.page.get_by_label(label, exact=True).fill(text)
 
 
-def unfold(visitor, summary):
-    visitor.page.locator("summary", has_text=summary).click()
-
-
 def go_online(visitor):
     start_at(visitor, "Helpers")
     visitor.follow("Work as a helper")
@@ -75,7 +71,7 @@ def test_dispatch_takes_an_order_through_all_19_steps(scene, hana):
         with step(2, "the request is offered to the nearest helper, for a limited time"):
             ada.follow("Carry and lift")
             fill(ada, {"Address (optional)": "9 Mill Lane", "Anything the helper should know?": "Twelve tables."})
-            unfold(ada, "Promo code")
+            ada.expand("Promo code")
             fill(ada, {"Promo code": "hello"})
             ada.page.get_by_role("button", name="Ask for a helper").dblclick()
             wait_for_heading(ada, "We are asking helpers")
@@ -218,7 +214,7 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         mia.follow("Repairs")
         mia.press("The cash was paid")
         wait_for_heading(ivo, "The order is closed")
-        unfold(mia, "Refund")
+        mia.expand("Refund")
         fill(mia, {"Amount": "$5", "Reason (optional)": "A scratch"})
         mia.press("Refund it")
         mia.follow("History")
@@ -237,7 +233,7 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         mia.follow("All orders")
         mia.navigate("Requests")
         mia.follow("Repairs")
-        unfold(mia, "Waive the bill")
+        mia.expand("Waive the bill")
         fill(mia, {"Reason": "On the house"})
         mia.press("Waive it")
         appears(ada, "On the house")
@@ -268,7 +264,7 @@ def test_dispatch_explains_a_refused_location_and_searches_again(scene):
         go_online(ivo)
         appears(ivo, "Your browser does not let this site use your location")
         scene.inspect(ivo, "a refused location")
-        unfold(ivo, "Type my position")
+        ivo.expand("Type my position")
         fill(ivo, {"Position": "40°0'10\"N 8°30'E"})
         ivo.press("Set my position")
         appears(ivo, "The position that you typed is shared")
@@ -280,7 +276,7 @@ def test_dispatch_explains_a_refused_location_and_searches_again(scene):
         ivo.press("Accept")
         wait_for_heading(ada, "Ivo is on the way")
         ada.sees("310 m north of the location")
-        unfold(ivo, "I cannot do this order")
+        ivo.expand("I cannot do this order")
         ivo.press("Cancel the order")
         wait_for_heading(ada, "Ivo is not coming")
         ada.follow("Follow the search")
@@ -298,11 +294,13 @@ def test_dispatch_codes_and_posts_are_kept_by_an_admin(scene):
     with scene.visitor(scene.sample.hana, width=PHONE) as admin:
         start_at(admin, "Console")
         admin.navigate("Helpers")
+        admin.expand("New code")
         fill(admin, {"Code": "spring", "Discount": "15 %", "Maximum per order": "5", "Budget": "200"})
         admin.press("Create the code")
         admin.sees("SPRING", "at most $5 per order")
         admin.navigate("Social posts")
-        admin.page.get_by_label("Order number").first.fill(order)
+        admin.expand("Thanks to the nice helper!")
+        admin.fill("Order number", order)
         admin.press("Attach it")
         admin.follow("Matched posts")
         admin.sees("Thanks to the nice helper!")

@@ -284,7 +284,7 @@ def test_operators_see_the_cluster(scene):
         visitor.page.get_by_text(f"Node {victim.id} is down, users are served").wait_for(timeout=20_000)
         scene.revive(victim)
         visitor.page.get_by_text("The cluster is healthy").wait_for(timeout=30_000)
-        visitor.press("Verify the ledger")
+        visitor.choose_action("Verify the ledger")
         visitor.sees("The ledger balances")
 
 

@@ -98,7 +98,7 @@ def test_a_weekly_meeting_is_created_answered_moved_and_rated(scene):
         assert download.value.path().read_bytes() == b"Beans", "the guest's download differs from the upload"
 
         chair.navigate("Dates")
-        page.locator(".rows a").first.click()
+        page.locator(".records a").first.click()
         chair.follow("Change this date")
         page.get_by_label("Begins").fill(local(6, 9))
         chair.press("Save")

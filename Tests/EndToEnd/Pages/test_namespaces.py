@@ -45,6 +45,7 @@ def test_a_namespace_from_creation_to_deletion(scene):
         page = admin.page
         admin.go("/console")
         admin.navigate("Namespaces")
+        admin.expand("Create a namespace")
         admin.fill("Name", "mailer")
         admin.fill("Quota", "a lot")
         admin.press("Create")
@@ -56,6 +57,7 @@ def test_a_namespace_from_creation_to_deletion(scene):
         lease = fill(hana, "mailer")
 
         admin.navigate("API keys")
+        admin.expand("Create a key")
         admin.fill("Name", "Sender")
         admin.fill("Prefix", "p" * 257)
         admin.press("Create the key")
@@ -67,6 +69,7 @@ def test_a_namespace_from_creation_to_deletion(scene):
         secret = page.locator("#secret").inner_text()
         scene.client.ask("GET", "/v1/namespaces/mailer/kv", token=secret).expect(200)
         admin.follow("Done")
+        admin.expand("Sender")
         admin.press("Revoke")
         admin.sees("There are none.")
 
@@ -76,16 +79,18 @@ def test_a_namespace_from_creation_to_deletion(scene):
         admin.follow(r"\xff\x00")
         admin.sees(r"\x00\x01\x02\xff")
         admin.navigate("Locks")
+        admin.expand("leader")
         admin.press("Release")
         admin.sees("No lock is held.")
         admin.navigate("Leases")
         admin.follow(lease)
         admin.sees("it ends in about 3")
+        admin.choose_action("Revoke it")
         admin.press("Revoke the lease")
         admin.sees("There are none.")
 
         admin.navigate("Usage")
-        admin.follow("Delete the namespace")
+        admin.choose_action("Delete the namespace")
         admin.fill("Type the namespace", "mailer")
         admin.press("Delete the namespace")
         admin.sees("Create a namespace")

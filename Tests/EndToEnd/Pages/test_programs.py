@@ -24,6 +24,7 @@ def test_an_organizations_api_key_from_creation_to_revocation(scene):
     with scene.visitor(manager, width=PHONE) as kim:
         open_organization(kim, organization)
         kim.navigate("Team", "API keys")
+        kim.expand("Create a key")
         kim.fill("Name", "Our CRM")
         kim.fill("Days until it expires", "never")
         kim.press("Create the key")
@@ -40,6 +41,7 @@ def test_an_organizations_api_key_from_creation_to_revocation(scene):
         kim.sees("Our CRM", "Valid until")
         assert secret not in kim.page.content()
         scene.inspect(kim, "organization-api-key-listed")
+        kim.expand("Our CRM")
         kim.press("Revoke")
         assert "Our CRM" not in kim.text()
     scene.client.ask("GET", f"{api}/gifts", token=secret).expect(401)
@@ -55,6 +57,7 @@ def test_a_webhook_opts_in_to_refunds_and_payouts(scene):
     with scene.visitor(manager, width=PHONE) as wes:
         open_organization(wes, organization)
         wes.navigate("More", "Webhooks")
+        wes.expand("New webhook")
         wes.fill("URL", scene.cluster.sandbox.url.replace("http:", "ftp:"))
         wes.tick("donation.refunded")
         wes.press("Add the webhook")
@@ -67,6 +70,7 @@ def test_a_webhook_opts_in_to_refunds_and_payouts(scene):
         assert {"donation.received", "donation.refunded"} <= first and "payout.paid" not in first
 
         wes.follow("Continue")
+        wes.expand("Change the URL")
         wes.tick("payout.paid")
         wes.press("Save")
         wes.sees("Your changes are saved.")

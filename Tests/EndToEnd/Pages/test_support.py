@@ -63,6 +63,7 @@ def test_a_support_case_is_raised_discussed_and_closed(scene, hana):
         admin.go("/")
         admin.page.get_by_role("link", name="Console", exact=True).click()
         admin.navigate("People", "Support agents")
+        admin.expand("Add an agent")
         admin.page.get_by_label("Username").fill(helper.username)
         admin.press("Make an agent")
         admin.sees("Al Agent")

@@ -37,7 +37,6 @@ struct ModerationPages: PageGroup {
     private struct All: Sendable {
         let filters: [MenuLink]
         let events: [Row]
-        let isEmpty: Bool
         let more: String?
     }
 
@@ -54,7 +53,6 @@ struct ModerationPages: PageGroup {
         let view = All(
             filters: filters(current: only),
             events: page.items.map(Self.row),
-            isEmpty: page.items.isEmpty,
             more: call.next(page).map { query.isEmpty ? $0 : $0 + "&" + query }
         )
         return .page("moderation", view, title: "Moderation")

@@ -6,13 +6,13 @@ internal import KVStore
 
 /// The console's equivalent of `galactl ledger reconcile` and `galactl ledger test-money`.
 struct ReconciliationPages: PageGroup {
-    private let services: Services
+    private let platform: Platform
     private let reconciliation: Reconciliation
     private let ledger: LedgerIdentity
 
     init?(_ services: PageServices) {
         guard let platform = services.platform else { return nil }
-        self.services = platform.services
+        self.platform = platform
         reconciliation = platform.reconciliation
         ledger = platform.payments.ledger
     }
@@ -68,9 +68,7 @@ struct ReconciliationPages: PageGroup {
         if let id = call.query["charge"] ?? call.form.text("charge"),
             let charge = report.differences.first(where: { $0.id == id && $0.kind == .unmatched })
         {
-            var form = call.form
-            form.suggest(charge.event?.description, for: "eventId")
-            return .page("console-charge", Difference(charge), title: "A charge without a payment", form: form)
+            return try await show(charge, call)
         }
         let totals = report.totals
         let counts = [
@@ -91,6 +89,32 @@ struct ReconciliationPages: PageGroup {
             gap: report.gap.map(Self.text)
         )
         return .page("console-reconciliation", view, title: "Reconciliation")
+    }
+
+    private struct ChargeView: Sendable {
+        let charge: Difference
+        let words: String?
+        let events: [SelectOption]
+    }
+
+    /// Offers the event that the charge was meant for, and the latest ones that match the search.
+    private func show(_ charge: ReconciliationReport.Difference, _ call: PageCall) async throws -> PageReply {
+        let (actor, words) = (try call.actor(), call.query["q"].flatMap { $0.isEmpty ? nil : String($0.prefix(200)) })
+        let chosen = call.form.text("eventId").flatMap { EventID($0) } ?? charge.event
+        var events = try await ListCursor(pageSize: 100) {
+            try await platform.events.review($0, only: nil, words: words, under: platform.policy, actor)
+        }.collect(limit: 100).items
+        if let chosen, !events.contains(where: { $0.event.id == chosen }),
+            let older = try? await platform.events.review(chosen, under: platform.policy, actor)
+        {
+            events.insert(older, at: 0)
+        }
+        let options = events.map { found in
+            let name = found.event.details.name + (found.organizer.map { ", by \($0)" } ?? "")
+            return SelectOption(value: found.event.id.description, text: name, isChosen: found.event.id == chosen)
+        }
+        let view = ChargeView(charge: Difference(charge), words: words, events: options)
+        return .page("console-charge", view, title: "A charge without a payment")
     }
 
     private static func text(of gap: DataGap) -> String {
@@ -135,7 +159,7 @@ struct ReconciliationPages: PageGroup {
             return .redirect("/console/reconciliation")
         }
         let (event, email) = try call.read { form in
-            (form.required("eventId", "Event id", .id(EventID.self)), form.optional("email", "Donor's email", .email))
+            (form.required("eventId", "Event", .id(EventID.self)), form.optional("email", "Donor's email", .email))
         }
         try await call.repeating {
             try await reconciliation.assign(charge: charge, to: event, address: email, by: call.user())
@@ -165,8 +189,8 @@ struct ReconciliationPages: PageGroup {
     @Sendable private func showTestMoney(_ call: PageCall) async throws -> PageReply {
         let stored = try await ledger.storedMode()
         let earlier = try await ledger.earlierTestMoney().flatMap { $0.count > 0 ? $0 : nil }
-        let page = earlier == nil ? nil : try await BuiltInTopUps(services).list(call.page(limit: 100))
-        let names = try await AdminNames(page?.items.map(\.user) ?? [], services)
+        let page = earlier == nil ? nil : try await BuiltInTopUps(platform.services).list(call.page(limit: 100))
+        let names = try await AdminNames(page?.items.map(\.user) ?? [], platform.services)
         let outcome = earlier?.decision == .accept ? "accepted" : "written off"
         let view = TestMoneyView(
             isTest: (stored ?? ledger.gatewayMode) == .test,

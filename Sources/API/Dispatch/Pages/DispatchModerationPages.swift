@@ -65,7 +65,6 @@ struct DispatchModerationPages: DispatchPageGroup {
             let reason: LabelledField
         }
 
-        let user: LabelledField
         var rows: [Row] = []
         var none: String?
         var more: String?
@@ -79,7 +78,7 @@ struct DispatchModerationPages: DispatchPageGroup {
     }
 
     @Sendable private func showOrders(_ call: PageCall) async throws -> PageReply {
-        var view = Bills(user: LabelledField("user", "Username or ID", in: call.form))
+        var view = Bills()
         if let typed = call.form.text("user"), let id = try await user(typed) {
             let page = try await platform.orders.unpaid(of: id, for: call.actor(), call.page(limit: 20))
             view.rows = page.items.map(\.order).map { order in

@@ -120,7 +120,7 @@ extension FactList {
     }
 }
 
-/// A row that links to a request, an order or an invoice, for the partial `dispatch-rows`.
+/// A row that links to a request, an order or an invoice, for the partial `dispatch-row`.
 struct DispatchRow: Sendable {
     let href: String
     let name: String

@@ -61,7 +61,6 @@ struct EngagementPages: PageGroup {
             let isChosen: Bool
         }
 
-        let back: String
         let heading: String
         /// Nil for an associate who is already engaged.
         let person: LabelledField?
@@ -89,7 +88,6 @@ struct EngagementPages: PageGroup {
         let hint = "Separate them with commas." + (needed.isEmpty ? "" : " Your services need: \(needed).")
         let zones = Set(services.flatMap { $0.zones.map(\.name) } + chosen).sorted()
         let view = Editor(
-            back: desk.path,
             heading: name ?? "Add a helper",
             person: name != nil
                 ? nil

@@ -49,7 +49,6 @@ struct ServicePages: DispatchPageGroup {
     }
 
     private struct Editor: Sendable {
-        let back: String
         let heading: String
         /// The version being edited, so that concurrent changes are not silently overwritten.
         let version: String?
@@ -66,7 +65,6 @@ struct ServicePages: DispatchPageGroup {
         var form = call.form
         ServiceForm.suggest(nil, in: &form)
         let view = Editor(
-            back: desk.path,
             heading: "New service",
             version: nil,
             commission: commission,
@@ -98,7 +96,6 @@ struct ServicePages: DispatchPageGroup {
         var form = call.form
         if call.request.isRead { ServiceForm.suggest(details, in: &form) }
         let view = Editor(
-            back: desk.path,
             heading: details.name,
             version: form.text("version") ?? "\(stored.version.rawValue)",
             commission: commission,

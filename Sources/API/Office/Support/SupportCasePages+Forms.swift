@@ -100,7 +100,7 @@ extension SupportCasePages {
         let number = call.form.text("into").flatMap { UInt64($0.filter { $0 != "#" && !$0.isWhitespace }) }
         guard let number, let target = try await reader.snapshot.supportCase(number: number)?.record.id else {
             var form = call.form
-            form.refuse("into", "Number of the other case", "There is no case with this number.")
+            form.refuse("into", "The other case", "There is no case with this number.")
             throw FormRejection(form: form)
         }
         let (actor, id) = (try call.actor(), reader.record.id)
