@@ -9,8 +9,14 @@ from .audit import AuditedScene
 from .fixtures import hana, settings  # noqa: F401
 from .sample import Sample
 
-# Appearance is checked before the journeys change the sample data.
-ORDER = {"test_looks.py": -2, "test_journeys.py": -1, "test_pictures.py": 1, "test_aftermath.py": 2}
+# Appearance is checked before the journeys change the sample data, and pictures are taken before its lists are filled.
+ORDER = {
+    "test_looks.py": -2,
+    "test_journeys.py": -1,
+    "test_pictures.py": 1,
+    "test_staff_layout.py": 2,
+    "test_aftermath.py": 3,
+}
 
 
 def pytest_configure():

@@ -31,11 +31,12 @@ def social_post(cluster, post_id, text):
 class Agency:
     """An organization with one service. Each agency has its own latitude, so that none takes another's requests."""
 
-    def __init__(self, cluster, key, latitude, name="Carry and lift", **terms):
+    def __init__(self, cluster, key, latitude, name="Carry and lift", employer=None, **terms):
+        """`employer` is a manager and the id of their organization. By default, both are new."""
         self.cluster, self.key, self.count = cluster, key, 0
         self.place = {"latitude": latitude, "longitude": 8.5}
-        self.manager = Person(cluster, key + "manager", "Mia")
-        self.id = self.manager.post("/v1/organizations", {"name": "Helping Hands"})["id"]
+        self.manager = employer[0] if employer else Person(cluster, key + "manager", "Mia")
+        self.id = employer[1] if employer else self.manager.post("/v1/organizations", {"name": "Helping Hands"})["id"]
         service = {"name": name, "zones": [{"name": "Town", **self.place, "radiusMeters": 5_000}], **PRICES, **terms}
         self.service = self.manager.post(f"/v1/organizations/{self.id}/services", service)["id"]
 
