@@ -68,7 +68,14 @@ extension Commitments {
     }
 
     /// Returns those of the event's latest gifts that have the person's address or name, and then those of an amount due.
-    package func likelyGifts(of id: PromiserID, at eventID: EventID, for user: UserID) async throws -> [ReceivedGift] {
+    ///
+    /// - Parameter search: Words of a donor's details. If there are any, all gifts that match them are returned instead.
+    package func likelyGifts(
+        of id: PromiserID,
+        at eventID: EventID,
+        matching search: String = "",
+        for user: UserID
+    ) async throws -> [ReceivedGift] {
         let snapshot = try await services.database.snapshot()
         let event = try await event(eventID, for: user, as: .organizer, in: snapshot)
         guard let own = try await snapshot.commitments(of: id, at: eventID) else { throw DomainError.notFound }
@@ -79,14 +86,15 @@ extension Commitments {
             isSame(person.email, gift.donor?.email) || isSame(person.name, gift.donor?.name)
         }
         var filter = ReceivedGiftFilter()
-        filter.event = eventID
+        (filter.event, filter.search) = (eventID, search)
         let latest = try await reader(of: event, in: snapshot).page(filter, PageRequest(limit: Self.giftsSearched))
             .items
         let ofAmount = latest.filter { !isTheirs($0) && amounts.contains($0.money.amount - $0.coveredFee) }
-        let candidates = (latest.filter(isTheirs) + ofAmount).filter { !$0.paysCommitments }
+        let candidates = (search.isEmpty ? latest.filter(isTheirs) + ofAmount : latest).filter { !$0.paysCommitments }
             .compactMap { gift in Self.instalment(gift, at: event).map { (gift: gift, id: $0.gift.id) } }
         let used = try await snapshot.entries(at: candidates.map { CommitmentKeys.reference($0.id, of: eventID) })
-        return zip(candidates, used).filter { $1 == nil }.prefix(Self.giftsSuggested).map(\.0.gift)
+        let free = zip(candidates, used).filter { $1 == nil }.map(\.0.gift)
+        return search.isEmpty ? Array(free.prefix(Self.giftsSuggested)) : free
     }
 
     private static let unknownGift = DomainError.invalid(

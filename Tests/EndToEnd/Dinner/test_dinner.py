@@ -86,14 +86,14 @@ class Dinner:
 
 @contextlib.contextmanager
 def at_most(limit, visitor, task):
-    """Counts the clicks and filled fields of a task."""
-    actions, methods = [], ("activate", "fill", "tick", "select")
-    for name in methods:
-        method = getattr(visitor, name)
+    """Counts the clicks and filled fields of a task, including those that open and follow menus."""
+    actions = []
+    methods = {name: getattr(visitor, name) for name in ("activate", "fill", "tick", "select")}
+    for name, method in methods.items():
         setattr(visitor, name, lambda *values, method=method: (actions.append(method), method(*values)))
     yield
-    for name in methods:
-        delattr(visitor, name)
+    for name, method in methods.items():
+        setattr(visitor, name, method)
     say(f"{task}: {len(actions)} actions")
     check(len(actions) <= limit, f"{task} takes at most {limit} actions")
 
@@ -120,13 +120,14 @@ def open_event(visitor, *links):
         visitor.follow(link)
 
 
-def row(visitor, name):
-    return visitor.page.locator(f'.guest-rows li:has(b:text-is("{name}"))').first
+def open_guest(visitor, name):
+    place = visitor.page.locator(f'.records li:has(b:text-is("{name}"))').first
+    visitor.activate(place.locator("summary"))
+    return place
 
 
 def replace(visitor, old, new, email=None):
-    place = row(visitor, old)
-    visitor.activate(place.locator("summary"))
+    place = open_guest(visitor, old)
     for label, text in zip(("First name", "Last name"), new.split(), strict=True):
         visitor.fill(place.get_by_label(label), text)
     if email:
@@ -135,9 +136,9 @@ def replace(visitor, old, new, email=None):
     return place
 
 
-def download(visitor, element):
+def download(visitor, action, name):
     with visitor.page.expect_download() as started:
-        element.click()
+        action(name)
     return list(csv.DictReader(io.StringIO(started.value.path().read_text(encoding="utf-8-sig"))))
 
 
@@ -154,8 +155,8 @@ def column(rows, name):
 
 
 def offer_tables(olga):
-    olga.navigate("Tickets")
-    olga.activate(olga.page.locator('main a[href$="/tickets/new"]').first)
+    olga.follow("Ticket types")
+    olga.follow("Add a ticket type")
     olga.fill("Name", "Table of ten")
     olga.fill("Price", str(TABLE))
     olga.fill("Guests", "10")
@@ -219,9 +220,8 @@ def add_guests(scene, dinner, olga):
         olga.press("Add the guest")
         olga.sees("The guest is added.")
     dinner.money["tickets", "offline"] += TABLE
-    with at_most(5, olga, "ten names with meals"):
-        olga.navigate("Guests")
-        olga.activate(olga.page.locator(".party", has_text="Acme Ltd").get_by_role("link", name="Paste names"))
+    with at_most(3, olga, "ten names with meals"):
+        olga.follow("Paste names")
         olga.fill("Names", "\n".join(f"{name}, Fish" for name in ACME))
         scene.inspect(olga, "dinner-paste")
         olga.press("Save the guests")
@@ -229,25 +229,26 @@ def add_guests(scene, dinner, olga):
 
 
 def refund_and_replace(scene, dinner, olga):
-    olga.navigate("Sales")
-    olga.follow("Rita Roe")
-    olga.tick("Rita Roe")
+    open_guest(olga, "Rita Roe")
+    olga.follow("Refund or cancel")
+    scene.inspect(olga, "dinner-refund")
     olga.press("Refund")
     dinner.money["tickets", "online"] -= SEAT
     old = mailed(scene.cluster, address("John"), EVENT)
-    olga.navigate("Seating")
+    olga.navigate("Guests", "Seating")
     olga.fill("How many", "6")
-    olga.press("Add tables")
+    olga.press("Save the tables")
     with at_most(len(SEATS) + 1, olga, "twelve parties seated with one save"):
         for name, table in SEATS.items():
             olga.fill(f"Table for {name}", str(table))
         scene.inspect(olga, "dinner-seating")
         olga.press("Save the seats")
-    olga.sees("60 of 60 guests seated.")
     olga.press("Give out paddles")
+    scene.inspect(olga, "dinner-tables")
 
-    olga.navigate("Guests")
-    olga.fill("Paddle of Ben Ward", str(dinner.paddle("Ann Ward")))
+    olga.follow("60 of 60 guests seated")
+    scene.inspect(olga, "dinner-guest-list")
+    olga.fill(open_guest(olga, "Ben Ward").get_by_label("Paddle", exact=True), str(dinner.paddle("Ann Ward")))
     replace(olga, "John Jay", "Carl Cole", address("Carl"))
     scene.inspect(olga, "dinner-guests")
     olga.press("Save", exact=True)
@@ -258,15 +259,13 @@ def refund_and_replace(scene, dinner, olga):
 
 
 def print_lists(scene, olga):
-    olga.follow("Print")
+    olga.choose_action("Print")
     names = [name for name in olga.page.locator("tbody th").all_inner_texts() if not name.startswith("Guest of")]
     check(names[:3] == ["Adler, Zoë", "Ames, Alan", "Bell, Sir Hugh"], f"the list begins with {names[:3]}")
     for link, text in (("Meals", "Meal – Vegan 1 Pat Partner"), ("Place cards", "Dr Priya Nair Table 2")):
-        olga.follow("Back")
         olga.follow(link)
         olga.sees(text)
         scene.inspect(olga, f"dinner-{link.lower()}")
-    olga.follow("Back")
 
 
 # The night
@@ -294,6 +293,7 @@ def let_in(scene, dinner, clerk):
     clerk.activate(place.get_by_role("button", name="Let in"))
     clerk.sees("Come in: Sue Sudden. Table 1")
     clerk.fill(SEARCH, "")
+    clerk.expand("Filter")
     clerk.select("Arrival", "expected")
     clerk.press("Search")
     clerk.sees("Select all (48 guests)")
@@ -333,8 +333,9 @@ def raise_paddles(scene, dinner, screen, cleo, dirk):
 
 
 def collect_promises(scene, dinner, olga):
-    olga.navigate("Paddle raise")
-    olga.press("Send the links now")
+    olga.page.reload()
+    olga.expand("Send the links now")
+    olga.press("Send the links")
     for name, amount in dinner.promised.items():
         if name != "Margaret Okafor":
             (mail,) = mails_to(scene.cluster, address(name), "promise")
@@ -358,7 +359,6 @@ def collect_promises(scene, dinner, olga):
             wait_for_heading(guest, "Thank you for your gift")
         dinner.pay_promise(name, due, "online")
     for amount in (1_000, 1_500):
-        olga.navigate("Paddle raise")
         olga.follow("Margaret Okafor")
         olga.fill("Amount in", str(amount))
         scene.inspect(olga, "dinner-cheque")
@@ -368,11 +368,10 @@ def collect_promises(scene, dinner, olga):
 
 def collect_invoice(scene, dinner, olga):
     for amount in (400, 600):
-        olga.navigate("Overview")
+        olga.navigate("Summary")
         olga.sees(f"Unpaid orders {dollars(TABLE if amount == 400 else amount)}")
-        olga.navigate("Sales")
-        olga.follow("See the unpaid orders")
-        olga.activate(olga.page.locator("main .rows a").first)
+        olga.follow("Unpaid orders")
+        olga.activate(olga.page.locator("main .records a").first)
         scene.inspect(olga, "dinner-unpaid")
         olga.follow("Record a payment")
         olga.fill("Amount in", str(amount))
@@ -383,34 +382,34 @@ def collect_invoice(scene, dinner, olga):
 def check_figures(scene, dinner, screen, olga):
     gifts, tickets, due = dinner.total("gifts"), dinner.total("tickets"), dinner.promised.total()
     screen.sees(f"{dollars(gifts)} received, {dollars(due)} promised")
-    olga.navigate("Overview")
+    olga.navigate("Summary")
     olga.sees(f"Raised {dollars(gifts)}", f"Tickets {dollars(tickets)} 60 sold", f"Promised {dollars(due)}")
     scene.inspect(olga, "dinner-overview")
 
-    olga.navigate("Paddle raise")
+    olga.follow("Promised")
     olga.sees(f"Still to be paid {dollars(due)}", f"Paid {dollars(gifts)}", "Written off $0")
     scene.inspect(olga, "dinner-commitments")
-    rows = download(olga, olga.page.get_by_role("link", name="Download as CSV"))
+    rows = download(olga, olga.choose_action, "Download as CSV")
     check({row["Name"]: column([row], "Due") for row in rows} == dict(dinner.promised), f"the promises are {rows}")
     check(column(rows, "Paid") == gifts, "the promises' export has the gifts")
 
     olga.navigate("Guests")
-    rows = download(olga, olga.page.get_by_role("link", name="Download as CSV"))
+    rows = download(olga, olga.choose_action, "Download as CSV")
     rows = [row for row in rows if row["Status"] != "refunded"]
     check(len(rows) == 60 and column(rows, "Price") == tickets, "the guests' export has the ticket income")
 
+    olga.navigate("Money")
     for report, expected in (("sales", tickets), ("donations", gifts)):
-        olga.open_workspace()
-        olga.navigate("Money", "Reports")
+        olga.navigate("Reports")
         olga.select(olga.page.get_by_label("Report", exact=True), report)
         olga.press("Create the report")
-        rows = download(olga, olga.page.get_by_role("link", name="Download CSV"))
+        rows = download(olga, olga.follow, "Download CSV")
         check(column(rows, "amount") - column(rows, "returned") == expected, f"the report of {report} has {expected}")
 
-    olga.navigate("Money", "Books")
+    olga.navigate("Books")
     olga.unfold(olga.page.locator(".overflow > summary"))
     sums = collections.Counter()
-    for row in download(olga, olga.page.get_by_role("button", name="Export as CSV")):
+    for row in download(olga, olga.press, "Export as CSV"):
         if not row["Kind"].endswith("balance"):
             sums.update({row["Debit"]: column([row], "Amount"), row["Credit"]: -column([row], "Amount")})
     online = dinner.total("online")
@@ -461,7 +460,8 @@ def test_a_dinner_of_sixty_from_the_first_table_to_the_last_cheque(scene, cluste
     dinner = Dinner(cluster)
     for person in (dinner.owner, *dinner.clerks):
         sign_in(scene, person)
-    with scene.visitor(dinner.owner, width=PHONE) as olga, scene.visitor(dinner.owner) as screen:
+    olga, screen = scene.visitor(dinner.owner, width=PHONE), scene.visitor(dinner.owner)
+    with olga, screen, at_most(117, olga, "the organizer's whole dinner, on a phone"):
         open_event(olga)
         offer_tables(olga)
         host_a_table(scene, dinner)
@@ -475,8 +475,8 @@ def test_a_dinner_of_sixty_from_the_first_table_to_the_last_cheque(scene, cluste
         olga.fill("Levels", "5000 1000 500")
         olga.press("Save the levels")
         open_event(screen)
-        screen.navigate("Paddle raise")
-        screen.follow("Show the screen")
+        screen.navigate("Guests", "Paddle raise")
+        screen.follow("show the screen")
         with scene.visitor(dinner.clerks[0], width=PHONE) as door:
             open_event(door, CHARITY)
             let_in(scene, dinner, door)

@@ -52,7 +52,7 @@ def test_invoices_and_receipts_reach_sponsor_and_buyer(scene, cluster, options):
         ines.follow("See the sale")
         ines.sees("Unpaid", "INV-000001")
         scene.inspect(ines, "invoice-unpaid-sale")
-        ines.follow("Remind, or allow more time")
+        ines.choose_action("Remind, or allow more time")
         scene.inspect(ines, "invoice-reminder")
 
         (request,) = mails_to(cluster, SPONSOR, "Please pay")

@@ -53,7 +53,7 @@ def test_guests_answer_the_organizers_questions(scene):
     with scene.visitor(scene.sample.gil, width=390, script=False) as organizer:
         organizer.go(f"/organize/{event}")
         organizer.navigate("Guests")
-        organizer.follow("Questions", exact=True)
+        organizer.choose_action("Questions")
         organizer.tick("Each ticket needs a name")
         organizer.page.get_by_label("Question", exact=True).fill("Meal")
         organizer.page.get_by_label("Answers", exact=True).fill("Fish\nVegan")
@@ -74,7 +74,7 @@ def test_guests_answer_the_organizers_questions(scene):
         organizer.press("Search")
         organizer.sees("Zoe Adler", "quizzer@example.org", "Vegan")
         with organizer.page.expect_download() as download:
-            organizer.page.get_by_role("link", name="Download as CSV").click()
+            organizer.choose_action("Download as CSV")
         rows = download.value.path().read_text(encoding="utf-8-sig").splitlines()
         assert len(rows) == 2 and ",Vegan,Zoe,Adler," in rows[1], f"the file has {rows}"
 

@@ -252,6 +252,7 @@ def test_an_organizer_refunds_and_asks_for_money(scene):
         page = visitor.page
         visitor.go(f"/organize/{s.roofs}/gifts")
         raised, _ = scene.raised(s.roofs)
+        visitor.activate(page.locator(".records summary").first)
         visitor.follow("Refund")
         page.get_by_label("Amount").fill("10")
         page.get_by_label("Reason").fill("Typed 30 instead of 20")
@@ -266,6 +267,7 @@ def test_an_organizer_refunds_and_asks_for_money(scene):
         page.get_by_text("Awaiting approval").wait_for()
         payouts = s.fay.get(f"/v1/events/{s.roofs}/payouts")["items"]
         assert len(payouts) == 1, f"{len(payouts)} payouts were requested"
+        visitor.expand("Cancel the payout")
         visitor.press("Cancel the payout")
         visitor.sees("Request cancelled")
 

@@ -26,7 +26,7 @@ struct CommitmentPages: PageGroup {
                 let all = try await platform.commitments.export(of: call.id("event"), for: call.user())
                 return .other(try DonorExport(commitments: all).response(within: budget))
             },
-            PageRoute(Self.path + "/{promiser}", for: .users, show: showOne, send: settle),
+            PageRoute(Self.path + "/{promiser}", for: .users, keeping: ["q"], show: showOne, send: settle),
         ]
     }
 
@@ -154,6 +154,7 @@ struct CommitmentPages: PageGroup {
         let opensTerms: Bool
         let gifts: [GiftRow]
         let likely: [GiftRow]
+        let opensGifts: Bool
     }
 
     private func statement(_ call: PageCall) async throws -> (Event, CommitmentStatement) {
@@ -170,7 +171,9 @@ struct CommitmentPages: PageGroup {
         form.suggest(found.person.name, for: "name")
         form.suggest(found.person.email, for: "email")
         let row = Row(found)
-        let likely = try await platform.commitments.likelyGifts(of: found.own.id, at: event.id, for: call.user())
+        let search = String((form.text("q") ?? "").prefix(200))
+        let likely = try await platform.commitments
+            .likelyGifts(of: found.own.id, at: event.id, matching: search, for: call.user())
         func text(_ amount: Int64) -> String { MoneyText.short(Money(amount, event.currency)) }
         let view = One(
             party: row,
@@ -202,7 +205,8 @@ struct CommitmentPages: PageGroup {
                     details: details.joined(separator: ", "),
                     isAttached: false
                 )
-            }
+            },
+            opensGifts: !likely.isEmpty || !search.isEmpty
         )
         return .page("party-commitments", view, title: "Paddle raise: " + row.who, form: form)
     }
@@ -236,7 +240,7 @@ struct CommitmentPages: PageGroup {
         if let id = call.form.text("giftId").flatMap({ OfflineGiftID(String($0.trimmingPrefix("#"))) }) {
             return id.rawValue
         }
-        throw call.form.rejecting("giftId", "Gift", "Please enter the number that the gift has under Gifts.")
+        throw call.form.rejecting("giftId", "Gift", "Please choose a gift.")
     }
 
     private func writeOffOrRecord(_ found: CommitmentStatement, at event: Event, _ call: PageCall) async throws {

@@ -25,6 +25,8 @@ struct DashboardView: Sendable {
     }
 
     struct Figures: Hashable, Sendable {
+        /// The dashboard's own. A feed renders the figures without the page's scope.
+        let path: String
         let raised: String
         /// The part of ``raised`` that was given offline; nil if there is none.
         let offline: String?
@@ -80,6 +82,7 @@ extension DashboardView.Figures {
     ) {
         let currency = event.currency
         let count = totals.count + totals.offlineCount
+        path = "/organize/\(event.id)"
         raised = MoneyText.short(totals.combined)
         offline = totals.offline.amount > 0 ? MoneyText.short(totals.offline) : nil
         goal = event.details.goal.map { MoneyText.short(Money($0, currency)) }

@@ -33,7 +33,7 @@ struct GuestFields: Sendable {
     let prefix: String
     let shown: String
     let inputs: [Input]
-    /// The table and the paddle, which a list shows without unfolding the row.
+    /// The table and the paddle, which only staff can change.
     let numbers: [Input]
     let isReplaced: Bool
     /// Whether a rejected form has changes or errors in these inputs.
@@ -80,7 +80,8 @@ struct GuestFields: Sendable {
         (self.prefix, self.inputs) = (prefix, inputs)
         shown = submitted ?? checksums.joined(separator: " ")
         isReplaced = form.isTicked(prefix + "replace")
-        isTouched = isReplaced || Self.changedFields(prefix, form).contains { !["table", "paddle"].contains($0) }
+        let hasError = form.faults.contains { $0.name.hasPrefix(prefix) }
+        isTouched = isReplaced || hasError || !Self.changedFields(prefix, form).isEmpty
     }
 
     /// FNV-1a of the text as a browser sends it back.

@@ -71,6 +71,8 @@ struct GuestListPages: PageGroup {
         let warning: String?
         let notes: [String]
         let isFiltered: Bool
+        /// Whether more than the search narrows the list.
+        let hasFilter: Bool
         let tables: [SelectOption]
         let parties: [GuestListParty]
         let count: String
@@ -113,6 +115,7 @@ struct GuestListPages: PageGroup {
             warning: isAtDoor || call.query["admitted"] != nil ? event.doorWarning(at: platform.services.now) : nil,
             notes: call.request.isRead ? try await notes(call, event.id, page.items) : [],
             isFiltered: !search.isEmpty || filter != GuestFilter(),
+            hasFilter: filter != GuestFilter(),
             tables: choices.map { SelectOption(value: $0, text: $1, isChosen: $0 == table) },
             parties: GuestListParty.all(page.items, rows),
             count: DonorsText.count(page.items.count, "guest"),

@@ -78,7 +78,7 @@ struct GuestListParty: Sendable {
         let buyer = entry.buyerName.flatMap { $0 == entry.name || entry.name == nil ? nil : "bought by \($0)" }
         let lines: [String?] = [
             [entry.typeName, buyer, entry.company].compactMap(\.self).joined(separator: ", "),
-            details.table == nil ? entry.seatAndPaddle : nil, email, ticket.note,
+            entry.seatAndPaddle, email, ticket.note,
         ]
         let answers = questions.map { question in
             ticket.attendee?.answer(to: question).map { "\(question.label) – \($0)" }

@@ -12,8 +12,6 @@ struct OfflineSalePages: OrganizerPageGroup {
 
     private struct View: Sendable {
         struct Row: Sendable {
-            let id: String
-            let order: String
             let who: String
             let details: String
             let amount: String
@@ -39,8 +37,6 @@ struct OfflineSalePages: OrganizerPageGroup {
                 listed.isDueBack ? ("To refund: " + owed, "warn") : (sale.state, sale.isKept ? "good" : "")
             let details = [DonorsText.day(sale.date), sale.method.name, sale.reference].compactMap(\.self)
             return View.Row(
-                id: sale.id.description,
-                order: sale.order.description,
                 who: listed.name ?? "A former guest",
                 details: details.joined(separator: " · "),
                 amount: MoneyText.exact(sale.money),

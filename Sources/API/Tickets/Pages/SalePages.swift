@@ -15,7 +15,13 @@ struct SalePages: OrganizerPageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/organize/{event}/sales", for: .users, show: showAll),
-            PageRoute("/organize/{event}/sales/{reservation}", for: .users, show: showOne, send: refund),
+            PageRoute(
+                "/organize/{event}/sales/{reservation}",
+                for: .users,
+                keeping: ["ticket*"],
+                show: showOne,
+                send: refund
+            ),
         ]
     }
 
@@ -96,6 +102,8 @@ struct SalePages: OrganizerPageGroup {
         let chargedBack: String?
         let tickets: [TicketRow]
         let canRefund: Bool
+        /// Whether the refund was rejected, or a link has chosen its ticket.
+        let opensRefund: Bool
         let hasMoney: Bool
         let sign: String
         let id: String
@@ -153,6 +161,7 @@ struct SalePages: OrganizerPageGroup {
             chargedBack: returned.chargedBack > 0 ? MoneyText.exact(Money(returned.chargedBack, event.currency)) : nil,
             tickets: tickets,
             canRefund: shown.status == .paid && returned.chargedBack == 0,
+            opensRefund: !call.request.isRead || call.form.isPrefilled,
             hasMoney: reservation.total.amount > reservation.refunded.amount,
             sign: MoneyText.sign(event.currency),
             id: reservation.id.description,

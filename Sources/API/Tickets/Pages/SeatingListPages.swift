@@ -1,10 +1,13 @@
 internal import APIFrame
 internal import APIGiving
 internal import APIPlatform
+internal import Hummingbird
 internal import KVStore
 
 /// Lists to print for the night: guests by last name and by table, the answers for the kitchen, and place cards.
 struct SeatingListPages: OrganizerPageGroup {
+    private static let kinds = [("name", "By name"), ("table", "By table"), ("meal", "Meals"), ("card", "Place cards")]
+
     let lookup: OrganizerLookup
 
     var routes: [PageRoute] { [PageRoute("/organize/{event}/seating/lists", for: .users, show: show)] }
@@ -14,7 +17,8 @@ struct SeatingListPages: OrganizerPageGroup {
         let eventName: String
         let columns: [String]
         let sections: [Section]
-        var cards: [Row] = []
+        let cards: [Row]
+        let filters: [MenuLink]
     }
 
     private struct Section: Sendable {
@@ -33,11 +37,22 @@ struct SeatingListPages: OrganizerPageGroup {
         let groups =
             (chart.tables.map { (title: "Table \($0.table.number)", guests: $0.guests) }
             + [(title: "Without a seat", guests: chart.unseated)]).filter { !$0.guests.isEmpty }
-        func view(_ headline: String, _ columns: [String], _ sections: [Section]) -> PageReply {
-            let view = View(headline: headline, eventName: event.details.name, columns: columns, sections: sections)
+        let kind = call.query["by"] ?? "name"
+        let filters = Self.kinds.map {
+            MenuLink(address: "\(call.request.uri.path)?by=\($0)", text: $1, isCurrent: $0 == kind)
+        }
+        func view(_ headline: String, _ columns: [String], _ sections: [Section], cards: [Row] = []) -> PageReply {
+            let view = View(
+                headline: headline,
+                eventName: event.details.name,
+                columns: columns,
+                sections: sections,
+                cards: cards,
+                filters: filters
+            )
             return .page("seating-list", view, title: "\(headline): \(event.details.name)")
         }
-        switch call.query["by"] {
+        switch kind {
         case "table":
             let sections = groups.map { title, guests in
                 let rows = Self.byLastName(guests).map {
@@ -56,11 +71,10 @@ struct SeatingListPages: OrganizerPageGroup {
             }
             return view("Meals by table", ["Answer", "Count", "Who"], sections)
         case "card":
-            var view = View(headline: "Place cards", eventName: event.details.name, columns: [], sections: [])
-            view.cards = groups.flatMap { Self.byLastName($0.guests) }.map {
+            let cards = groups.flatMap { Self.byLastName($0.guests) }.map {
                 Row(head: $0.label, cells: [$0.ticket.tableNumber.map { "Table \($0)" }].compactMap(\.self))
             }
-            return .page("seating-list", view, title: "Place cards: " + event.details.name)
+            return view("Place cards", [], [], cards: cards)
         default:
             let rows = Self.byLastName(chart.guests).map { guest in
                 let name = guest.guestName.map { $0.first.isEmpty ? $0.last : "\($0.last), \($0.first)" }

@@ -47,6 +47,7 @@ struct SeatingPages: OrganizerPageGroup {
 
     private struct View: Sendable {
         let summary: String
+        let opensTables: Bool
         let overfull: String?
         let unseated: [PartyRow]
         let tables: [TableRow]
@@ -73,7 +74,8 @@ struct SeatingPages: OrganizerPageGroup {
         let overfull = chart.tables.filter(\.isOverfull).map { "table \($0.table.number)" }
         let (guests, missing) = (chart.guests.count, chart.guests.count { $0.paddle == nil })
         let view = View(
-            summary: "\(guests - chart.unseated.count) of \(DonorsText.count(guests, "guest")) seated.",
+            summary: "\(guests - chart.unseated.count) of \(DonorsText.count(guests, "guest")) seated",
+            opensTables: tables.isEmpty || call.form.text("step") == "tables",
             overfull: overfull.isEmpty ? nil : overfull.joined(separator: ", "),
             unseated: parties[nil] ?? [],
             tables: tables,

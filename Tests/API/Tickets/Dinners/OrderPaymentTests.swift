@@ -157,6 +157,27 @@ import Testing
         }
     }
 
+    @Test func aGiftIsFoundByItsDonorsNameAndAttached() async throws {
+        try await DinnerScene.run { scene in
+            let party = try await scene.add("Vera", scene.seat)
+            try await scene.raisePaddle(of: party)
+            for name in ["Okafor Trust", "Bell Fund"] {
+                let gift =
+                    #"{"eventId": "\#(scene.id)", "amount": 3000, "date": "2020-01-02", "method": "cheque", "donor": {"name": "\#(name)"}}"#
+                _ = try await scene.make(scene.organization + "/offline-gifts", gift)
+            }
+            try await scene.base.runJobs()
+            let (browser, path) = (try await scene.browser(), "/organize/\(scene.id)/commitments/\(party.id)")
+            expect(try await !browser.open(path).text.contains("Okafor Trust"))
+            let found = try await browser.open(path + "?q=okafor")
+            #expect(found.text.contains("Okafor Trust") && !found.text.contains("Bell Fund"), "\(found.text)")
+            let id = try #require(found.html.firstMatch(of: #/name="giftId" value="([0-9]+)"/#)?.1)
+            _ = try await browser.send(found.form(), ["step": "attach", "giftId": String(id)])
+            expect(try await scene.promised() == 2_000)
+            expect(try await browser.open(path + "?q=okafor").text.contains("No gift of that donor can be attached."))
+        }
+    }
+
     @Test func theReportsDateEachMovementAsTheBooksDo() async throws {
         try await DinnerScene.run { scene in
             let party = try await scene.add("Vera", scene.seat, Self.byInvoice + #", "quantity": 2"#)
