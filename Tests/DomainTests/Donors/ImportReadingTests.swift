@@ -84,7 +84,13 @@ import Testing
         expect(try await Self.read(file.utf8) == ["Ada - 500 2025-03-14"])
     }
 
-    @Test(arguments: ["USD", "$"]) func anotherCurrencyUnderValutaIsAnError(currency: String) async throws {
+    @Test(arguments: ["EUR", "978", "€"]) func theOwnCurrencyUnderValutaIsAccepted(currency: String) async throws {
+        let file = "Datum;Valuta;Naam;Bedrag\n14.03.2025;\(currency);Ada;5"
+        expect(try await Self.read(file.utf8) == ["Ada - 500 2025-03-14"])
+    }
+
+    @Test(arguments: ["USD", "840", "$", "036", "000", "840 €"])
+    func anotherCurrencyUnderValutaIsAnError(currency: String) async throws {
         expect(try await Self.read("Datum;Valuta;Naam;Bedrag\n14.03.2025;\(currency);Ada;5".utf8) == ["line 2"])
     }
 

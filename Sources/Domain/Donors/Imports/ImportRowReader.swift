@@ -111,9 +111,13 @@ struct ImportRowReader {
 
     func checkCurrency(_ cells: [String]) throws {
         let named = cell(.currency, cells).isEmpty ? foreignCurrency ?? "" : cell(.currency, cells)
-        if !named.isEmpty, named != currency.code, TypedAmount.parse("1 \(named)", in: currency).value == nil {
-            throw invalid(.currency, named, "must be the cause's, \(currency.code)")
-        }
+        if named.isEmpty || named == currency.code { return }
+        // Digits would pass as a part of the amount.
+        let isOwn =
+            named.contains(where: \.isNumber)
+            ? Int(named).map { $0 == currency.number } == true
+            : TypedAmount.parse("1 \(named)", in: currency).value != nil
+        guard isOwn else { throw invalid(.currency, named, "must be the cause's, \(currency.code)") }
     }
 
     func amount(_ text: String, in column: ImportColumn = .amount) throws -> Int64 {
