@@ -2,6 +2,7 @@ internal import DomainCore
 internal import DomainDonors
 internal import DomainEvents
 internal import DomainLedger
+internal import DomainPayments
 internal import KVStore
 
 /// The entries of an event's account in all its homes, cut into segments by the times of their commits.
@@ -131,9 +132,9 @@ struct LedgerHistory: Sendable {
     // MARK: After the checkpoint
 
     /// Entries are in the order of their ids, so a late commit can lie behind older ones. The scan therefore goes on
-    /// until it is well before the checkpoint, and its sum is the account's balance.
+    /// until it is well before the checkpoint, and agrees with the account's counters.
     private mutating func readRecent() async throws {
-        var (slices, balance, isPast) = (TimeSlices(), Int64?.none, false)
+        var (slices, expected, isPast) = (TimeSlices(), Sums?.none, false)
         var request = PageRequest(limit: checkpoint.through == .zero ? PageRequest.limits.upperBound : 4)
         while true {
             let page = try await snapshot.entries(under: lists, request)
@@ -147,23 +148,40 @@ struct LedgerHistory: Sendable {
             }
             entriesRead += page.items.count
             guard let next = page.next else { break }
-            if isPast, balance == nil { balance = try await postedBalance() }
-            if balance == Int64(truncatingIfNeeded: totals.amount) { break }
+            if isPast, expected == nil { expected = try await countedSums() }
+            if expected == Sums(totals) { break }
             request = PageRequest(limit: min(4 * request.limit, PageRequest.limits.upperBound), after: next)
         }
         recent = slices.segments(after: checkpoint.totals)
     }
 
-    /// A pending debit is deducted from the balance before it has an entry.
-    private func postedBalance() async throws -> Int64 {
+    /// A late gift and a late refund of the same amount leave the balance unchanged, but not the income.
+    private struct Sums: Equatable {
+        let balance: Int64
+        let income: Int64
+
+        init(balance: Int64, income: Int64) { (self.balance, self.income) = (balance, income) }
+
+        init(_ totals: BookTotals) {
+            let received = totals.sums.filter { $0.key.kind == .gift || $0.key.kind == .tickets }
+            balance = Int64(truncatingIfNeeded: totals.amount)
+            income = Int64(truncatingIfNeeded: received.values.reduce(0) { $0 + $1.amount })
+        }
+    }
+
+    /// A pending debit is deducted from the balance, and counted as spent, before it has an entry.
+    private func countedSums() async throws -> Sums {
+        let fund: Fund = account == .cause(event.id) ? .gifts : .sales
         let keys = homes.map { LedgerKeys.balance(of: account, event.currency, in: $0) }
-        var balance = try await snapshot.counters(keys).reduce(0, &+)
+        let spent = EventFunds.Use.allCases.map { EventFunds.spent($0, from: fund, of: event.id) }
+        let counters = try await snapshot.counters(keys + spent)
+        var balance = counters.prefix(keys.count).reduce(0, &+)
         try await snapshot.forEachPage(in: homes.map { LedgerKeys.holds(at: account, in: $0).range }) { holds in
             for hold in holds {
                 balance &-= min(0, try Stored<LedgerEntry>(hold.entry, at: hold.key).record.money.amount)
             }
         }
-        return balance
+        return Sums(balance: balance, income: counters.reduce(0, &+))
     }
 
     /// Stores the new segments, unless there is little to gain or another reader has stored its own since the snapshot.

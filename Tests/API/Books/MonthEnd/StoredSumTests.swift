@@ -124,10 +124,10 @@ import Testing
             expect(try await scene.accounts(TreasurerScene.april).first == "online 9900 30000 300")
             try await scene.expectBatchesToMatch(TreasurerScene.april, lines: 60)
 
-            try await scene.give(2_000)
+            try await scene.refund(500, of: scene.give(2_500))
             let trips = try await scene.server.backend.trips {
                 let june = try await scene.accounts("from=2031-06-01")
-                #expect(june == ["online 42570 0 0"])
+                #expect(june == ["online 42565 0 0"])
             }
             let entries = trips.flatMap { trip -> [[UInt8]] in if case .scan(_, let keys) = trip { keys } else { [] } }
             #expect(entries.count { (try? KeyReader($0))?.table == .entries } < 20)
@@ -153,6 +153,27 @@ import Testing
                 try txn.add(entry.money.amount, to: balance)
             }
             expect(try await scene.accounts(march).first == "online 0 20000 200")
+        }
+    }
+
+    @Test func aLateGiftAndALateRefundOfTheSameAmountAreFound() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.refund(1_000, of: scene.give(1_000))
+            let (model, event) = (scene.server.backend, try #require(EventID(scene.event)))
+            let list = LedgerKeys.entries(of: .cause(event)).bytes.dropFirst(3)
+            let late = try model.contents.filter { $0.key.dropFirst(3).starts(with: list) }
+                .map { (key: $0.key, entry: try ScannedEntry($0).record(LedgerEntry.self)) }
+                .filter { abs($0.entry.money.amount) == 1_000 }
+            try #require(late.count == 2)
+            for _ in 0..<20 { try await scene.give(1_000) }
+            for row in late { model.damage(row.key, nil) }
+            try await scene.advance(to: "2031-03-11T15:00:00Z")
+            try await scene.accounts(march)
+            try #require(scene.keys(in: .ledgerCheckpoints).count == 1)
+            _ = try await scene.services.database.transact { txn in
+                for row in late { txn.put(row.entry.encoded, at: row.key) }
+            }
+            expect(try await scene.accounts(march).first == "online 0 21000 1210")
         }
     }
 
