@@ -33,6 +33,8 @@ struct GiftAidClaimView: Sendable {
     private(set) var gifts: [Line] = []
     private(set) var adjustments: [Line] = []
     private(set) var held: [Line] = []
+    /// One sentence for each pair of merged names.
+    private(set) var merges: [String] = []
 
     init(_ claim: GiftAidClaim, _ visit: GiftAidVisit) {
         (id, day) = (claim.id.description, visit.day(at: claim.createdAt).bookDay)
@@ -51,6 +53,10 @@ struct GiftAidClaimView: Sendable {
         self.init(schedule.claim, visit)
         (gifts, adjustments) = (schedule.gifts.map { Line($0) }, schedule.adjustments.map { Line($0) })
         held = schedule.held.map { Line($0.line, remark: $0.doubt.words) }
+        let pairs = schedule.gifts.compactMap { line in
+            schedule.otherNames[line.gift].map { "Gifts of \($0) are claimed for \(line.firstName) \(line.lastName)." }
+        }
+        merges = Set(pairs).sorted()
     }
 
     private static func pounds(_ pence: Int64) -> String { MoneyText.exact(Money(pence, GiftAidChoice.currency)) }

@@ -80,6 +80,8 @@ package struct GiftAidSchedule: Hashable, Sendable {
     package let adjustments: [GiftAidLine]
     /// In a preview, the gifts that wait for a correction of their declaration. They are not stored.
     package internal(set) var held: [HeldGift] = []
+    /// In a preview, by gift: the giver's name, if only a merge links it to the declaration's. They are not stored.
+    package internal(set) var otherNames: [UInt64: String] = [:]
     package var unknownFields = UnknownFields()
 
     /// The lines that count, in the order in which they apply.

@@ -35,7 +35,7 @@ struct GiftAidCoverage {
     subscript(id: GiftAidDeclarationID) -> GiftAidDeclaration? { byID[id] }
 
     func covers(_ gift: ReceivedGift, from donor: Donor?) -> Bool {
-        declarations(covering: gift, on: gift.date, from: donor).contains { $0.isByGiver(of: gift, from: donor) }
+        declarations(covering: gift, on: gift.date, from: donor).contains { $0.giver(of: gift, from: donor) != .other }
     }
 
     /// Includes those of other people who were merged with the giver.
@@ -81,23 +81,32 @@ extension Snapshot {
 }
 
 extension GiftAidDeclaration {
-    /// Returns false if it reaches a gift only through a merge with a record that names a couple or a relative.
-    ///
-    /// A different last name may be an earlier one, so the merge then stands as staff's word that they are one person.
-    func isByGiver(of gift: ReceivedGift, from merged: Donor?) -> Bool {
-        guard let records = merged?.records, records.count > 1, id != gift.declarationID else { return true }
+    /// Who has made a gift that a declaration reaches, perhaps only through a merge.
+    enum Giver: Equatable {
+        case declarant
+        /// A record with another last name. Only staff know whether that is an earlier name or a partner's.
+        case named(String)
+        /// A couple or a relative.
+        case other
+    }
+
+    func giver(of gift: ReceivedGift, from merged: Donor?) -> Giver {
+        guard let records = merged?.records, records.count > 1, id != gift.declarationID else { return .declarant }
         let givers = records.filter { $0.id == gift.offline?.contact || gift.payer != nil && $0.user == gift.payer }
         // Staff have moved the gift here.
-        if givers.isEmpty { return true }
+        if givers.isEmpty { return .declarant }
         let names =
             [PersonName(first: details.firstName, last: details.lastName)]
             + records.filter { $0.id == donor }.map { PersonName($0.details.name) }
         // The guests of one mailbox share a user, and differ only by name.
-        if givers.count > 1, let guest = gift.guestName { return names.contains(where: PersonName(guest).mayBe) }
+        if givers.count > 1, let guest = gift.guestName {
+            return names.contains(where: PersonName(guest).mayBe) ? .declarant : .other
+        }
         let giver = PersonName(givers[0].details.name)
-        if givers[0].id == donor || names.contains(where: giver.mayBe) { return true }
+        if givers[0].id == donor || names.contains(where: giver.mayBe) { return .declarant }
         let family = Set(giver.last.searchWords)
-        return giver.kind == .person && names.allSatisfy { family.isDisjoint(with: $0.last.searchWords) }
+        let isUnrelated = giver.kind == .person && names.allSatisfy { family.isDisjoint(with: $0.last.searchWords) }
+        return isUnrelated ? .named(givers[0].details.name) : .other
     }
 }
 

@@ -21,6 +21,7 @@ struct GiftAidPlanner {
     private var gifts: [GiftAidLine] = []
     private var adjustments: [GiftAidLine] = []
     private var held: [GiftAidSchedule.HeldGift] = []
+    private var otherNames: [UInt64: String] = [:]
     private var hasMore = false
 
     init(of organization: OrganizationID, in snapshot: Snapshot) async throws {
@@ -69,11 +70,13 @@ struct GiftAidPlanner {
             hasMore: hasMore
         )
         adjustments.sort(by: Self.isOlder)
-        return GiftAidSchedule(claim: claim, gifts: gifts, adjustments: adjustments, held: held)
+        return GiftAidSchedule(claim: claim, gifts: gifts, adjustments: adjustments, held: held, otherNames: otherNames)
     }
 
     private mutating func add(_ line: GiftAidLine, for gift: ReceivedGift, from donor: Donor?) {
-        guard let doubt = coverage[line.declaration]?.doubt(about: gift, from: donor) else { return gifts.append(line) }
+        let declaration = coverage[line.declaration]
+        if case .named(let name) = declaration?.giver(of: gift, from: donor) { otherNames[gift.id] = name }
+        guard let doubt = declaration?.doubt(about: gift, from: donor) else { return gifts.append(line) }
         if held.count < GiftAidSchedule.maxLines { held.append(.init(line: line, doubt: doubt)) }
     }
 
@@ -129,7 +132,7 @@ struct GiftAidPlanner {
 
 extension GiftAidDeclaration {
     fileprivate func doubt(about gift: ReceivedGift, from donor: Donor?) -> TaxDetails.Doubt? {
-        details.giftAidDoubt ?? (isByGiver(of: gift, from: donor) ? nil : .couple)
+        details.giftAidDoubt ?? (giver(of: gift, from: donor) == .other ? .couple : nil)
     }
 }
 

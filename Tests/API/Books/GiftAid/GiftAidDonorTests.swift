@@ -25,11 +25,13 @@ import Testing
         }
     }
 
-    @Test func aGiftUnderAnEarlierNameIsClaimedAfterAMerge() async throws {
-        try await GiftAidScene.run { scene, _ in
+    @Test func aGiftUnderAnotherLastNameIsClaimedAfterAWarning() async throws {
+        try await GiftAidScene.run { scene, world in
             let ann = try await scene.cheque(100, from: #"{"name": "Ann Lee-Roy"}"#).donor
             try await scene.declare(ann, "Ann")
             try await scene.regroup("merge", ann, scene.cheque(700, from: #"{"name": "Nancy Hale"}"#).donor)
+            try await world.browser(world.owner).open("/organizations/\(world.organization)/gift-aid/next-claim").text
+                .expect(has: "Gifts of Nancy Hale are claimed for Ann", lacks: "Gifts of Ann")
             expect(try await scene.claim().sorted() == ["Ann 100", "Ann 700"])
         }
     }
