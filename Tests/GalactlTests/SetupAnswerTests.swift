@@ -18,6 +18,16 @@ import Testing
         #expect(throws: (any Error).self) { try Setup.parse(["--stripe-url", "http://stripe.example"]) }
     }
 
+    @Test func anAccountOfAnotherSiteNeedsAConfirmation() throws {
+        let (own, other) = ("https://a.example/v1/gateway/callbacks", "https://b.example/v1/gateway/callbacks")
+        try StripeStep.checkSharing(with: [own, "https://shop.example/hook"], as: own, dialogue(typing: []))
+        try StripeStep.checkSharing(with: [other], as: own, dialogue(typing: ["yes"]))
+        #expect(throws: Failure.self) { try StripeStep.checkSharing(with: [other], as: own, dialogue(typing: [""])) }
+        var shown = ""
+        try StripeStep.checkSharing(with: [other], as: own, Dialogue(terminal: nil, say: { shown += $0 }))
+        #expect(shown.contains("also reports to https://b.example."))
+    }
+
     @Test func aWrongFlagIsCorrectedAtTheTerminal() throws {
         var shown: [String] = []
         let dialogue = dialogue(typing: ["", " 7 "]) { shown.append($0) }

@@ -175,12 +175,7 @@ struct StripeStep: ParsableArguments {
                     + "payments. If it is, create the endpoint there and use --webhook-secret-file."
             )
         }
-        if own == nil, access.isLive, let other = Self.otherSite(among: endpoints.map(\.url), than: url) {
-            dialogue.say(
-                "Warning: This Stripe account also reports to \(other). Two sites on one account both book all of its "
-                    + "payouts. If that site still takes payments, run the set-up again with another account's key."
-            )
-        }
+        if own == nil, access.isLive { try Self.checkSharing(with: endpoints.map(\.url), as: url, dialogue) }
         let response =
             if let own { await stripe.updateWebhookEndpoint(own.id, url: url, timeout: Self.timeout) } else {
                 await stripe.createWebhookEndpoint(url: url, timeout: Self.timeout)
@@ -199,8 +194,15 @@ struct StripeStep: ParsableArguments {
         dialogue.say("ok Stripe reports payments to \(url).")
     }
 
-    private static func otherSite(among endpoints: [String], than own: String) -> Substring? {
-        endpoints.first { $0 != own && $0.hasSuffix(callbackPath) }?.dropLast(callbackPath.count)
+    /// A payout does not say which site's it is. The other site may have closed, so a script only gets the warning.
+    static func checkSharing(with endpoints: [String], as own: String, _ dialogue: Dialogue) throws {
+        guard let other = endpoints.first(where: { $0 != own && $0.hasSuffix(callbackPath) }) else { return }
+        dialogue.say(
+            "Warning: This Stripe account also reports to \(other.dropLast(callbackPath.count)). Two sites on one "
+                + "account both book all of its payouts. If that site still takes payments, use another account's key."
+        )
+        guard dialogue.hasTerminal, try !dialogue.confirm("Use this account all the same?") else { return }
+        throw Failure.failed("This site needs the key of a Stripe account of its own.")
     }
 
     private func askSecret(
