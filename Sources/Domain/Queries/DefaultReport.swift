@@ -20,7 +20,7 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
 
     package var query: String {
         switch self {
-        case .donations: Self.list(Self.giftColumns, of: .allGifts)
+        case .donations: Self.list(Self.giftColumns, of: .allDonations)
         case .sales: Self.list(Self.saleColumns, of: .allSales)
         case .attendance: Self.list("type, holder, gate", of: .tickets, by: .usedAt)
         case .refunds: Self.list(Self.refundColumns, of: .allRefunds)
@@ -34,12 +34,13 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// The query for a cluster whose older nodes know neither `all_sales` nor `all_refunds`.
+    /// The query for a cluster whose older nodes know none of `all_donations`, `all_sales` and `all_refunds`.
     package var level5Query: String {
         switch self {
+        case .donations: Self.list(Self.giftColumns, of: .allGifts)
         case .sales: Self.list(Self.saleColumns, of: .tickets)
         case .refunds: Self.list(Self.refundColumns, of: .refunds)
-        case .donations, .attendance, .statement, .orders: query
+        case .attendance, .statement, .orders: query
         }
     }
 

@@ -9,11 +9,13 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
     case orders
     case allSales = "all_sales"
     case allRefunds = "all_refunds"
+    case allDonations = "all_donations"
 
     /// What a row is, for users.
     package var about: String {
         switch self {
         case .allGifts: "A row for each gift: online, offline or imported."
+        case .allDonations: "A row for each gift, even if it has bounced, and a negative row for each bounce."
         case .gifts: "A row for each online gift. Cheques, cash and imported gifts are only in all_gifts."
         case .tickets: "A row for each ticket."
         case .refunds: "A row for each refund to a card or wallet."
@@ -56,6 +58,15 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
                 (.gatewayId, "The gateway's id of the charge; null if anonymous"),
                 (.reference, "A cheque's number, or an id on another platform"),
             ]
+        case .allDonations:
+            let first: [(QueryField, String)] = [
+                (.id, "The id of the transaction or the offline gift"),
+                (.at, "When it was given, or the start of the day of an offline gift or bounce"),
+            ]
+            let shared: [(QueryField, String)] = Self.allGifts.fields.filter {
+                [.donor, .message, .source, .donorId].contains($0.field)
+            }
+            return first + event + [currency, (.amount, "The amount given; negative for a bounce"), returned] + shared
         case .tickets:
             return [(.id, "The ticket's id"), (.at, "When it was sold")] + event + [
                 currency, (.amount, "The price paid by card or wallet"), returned,
@@ -75,7 +86,7 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
             ]
         case .allSales:
             let first: [(QueryField, String)] = [
-                (.id, "The ticket's id; the payment's if its order never had tickets"),
+                (.id, "The ticket's id; the payment's if that has bought no tickets"),
                 (.at, "When it was sold, or the start of the day of an offline payment or bounce"),
             ]
             let ticket: [(QueryField, String)] = Self.tickets.fields.filter {

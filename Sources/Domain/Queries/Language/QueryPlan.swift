@@ -26,7 +26,7 @@ package struct QueryPlan: Sendable {
     package var readsSalePrices: Bool { fields.contains { [.price, .paid, .paidBack, .due].contains($0) } }
 
     /// Whether it has a table that nodes below feature level 6 refuse.
-    package var readsOfflineMovements: Bool { table == .allSales || table == .allRefunds }
+    package var readsOfflineMovements: Bool { [.allDonations, .allSales, .allRefunds].contains(table) }
 
     /// The columns that are read from the table. A *source row* has their values in this order.
     var fields: [QueryField] = []

@@ -23,10 +23,10 @@ enum ValueDomain: Equatable {
             case (.date, _): .period(.day)
             case (.net, _), (.coveredFee, _): .unsigned
             case (.currency, _): .currency
-            case (.amount, .movements): .unrestricted
+            case (.amount, .movements), (.amount, .allDonations): .unrestricted
             case (.amount, _), (.returned, _), (.discount, _), (.tax, _), (.tip, _), (.minutes, _): .unsigned
             case (.source, .gifts): .choice(["wallet", "card"])
-            case (.source, .allGifts): .choice(ReceivedGift.methods)
+            case (.source, .allGifts), (.source, .allDonations): .choice(ReceivedGift.methods)
             case (.source, .orders): .choice(OrderPayment.Method.allCases.map(\.name) + ["waived"])
             case (.status, .tickets), (.status, .allSales): .choice(Ticket.Status.allCases.map(\.name))
             case (.status, .refunds), (.status, .allRefunds): .choice(Refund.Status.allCases.map(\.name))

@@ -11,7 +11,7 @@ extension RowBuilder {
         if needs(.fee) || needs(.gatewayId) { wanted.details.insert(.payment) }
         if needs(.receipt) { wanted.details.insert(.receipt) }
         wanted.returned = needs(.returned) || needs(.net)
-        wanted.dates = needs(.date) || needs(.at) && table == .allGifts
+        wanted.dates = needs(.date) || needs(.at) && table != .gifts
         wanted.records = needs(.coveredFee)
         return wanted
     }
@@ -39,6 +39,27 @@ extension RowBuilder {
     ) async throws -> [[QueryValue]] {
         try await scan.gifts(of: entries.records(of: OfflineGift.self).filter { !$0.isVoid }).map { gift in
             row { $0 == .at ? .time(zone.startOfDay(gift.date)) : Self.value(of: $0, in: gift) }
+        }
+    }
+
+    /// Returns a row for each receipt and bounce, on its own day, as the books have them.
+    func offlineDonations(
+        _ entries: [EntryPage.Entry],
+        in zone: NamedTimeZone,
+        _ scan: GiftScan
+    ) async throws -> [[QueryValue]] {
+        let offline = try entries.records(of: OfflineGift.self).filter { $0.payment.status != .removed }
+        return zip(offline, try await scan.gifts(of: offline)).flatMap { stored, gift in
+            stored.payment.income.map { income in
+                row { field in
+                    switch field {
+                    case .at: .time(zone.startOfDay(income.date))
+                    case .amount: .money(income.paid)
+                    case .returned: .money(income.paidBack)
+                    default: Self.value(of: field, in: gift)
+                    }
+                }
+            }
         }
     }
 

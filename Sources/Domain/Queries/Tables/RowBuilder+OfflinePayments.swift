@@ -4,7 +4,7 @@ internal import DomainPayments
 internal import DomainTickets
 internal import KVStore
 
-/// A movement that changes the income from tickets: a receipt or a bounce.
+/// A movement that changes the income: a receipt or a bounce.
 struct OfflineIncome {
     let date: CalendarDate
     let paid: Money
@@ -13,7 +13,7 @@ struct OfflineIncome {
 }
 
 extension OfflinePayment {
-    fileprivate var income: [OfflineIncome] {
+    var income: [OfflineIncome] {
         movements.filter { $0.kind != .refunded }.map { movement in
             let paidBack = Money(movement.kind == .received ? refunded : 0, money.currency)
             return OfflineIncome(date: movement.date, paid: Money(movement.amount, money.currency), paidBack: paidBack)
@@ -50,14 +50,15 @@ extension RowBuilder {
         }
     }
 
-    /// Returns the rows of the payments that arrived after their orders had lapsed.
+    /// Returns the rows of the payments that have bought no tickets: their orders had lapsed, or were paid online.
     func salesWithoutTickets(
         _ sales: [OfflineSale],
         events: [EventID: String],
         in zone: NamedTimeZone
     ) async throws -> [[QueryValue]] {
         let orders = try await snapshot.reservations(withIDs: sales.map { (id: $0.order, holder: $0.holder) })
-        return zip(sales, orders).filter { $1?.tickets.isEmpty == true }.flatMap { sale, order in
+        let unused = zip(sales, orders).filter { $1?.tickets.isEmpty == true || $1?.isPaidOnline == true }
+        return unused.flatMap { sale, order in
             sale.payment.income.map { income in
                 row { field in
                     switch field {
@@ -69,7 +70,7 @@ extension RowBuilder {
                     case .paid: .money(income.paid)
                     case .paidBack: .money(income.paidBack)
                     case .price, .due: .money(.zero(sale.money.currency))
-                    case .status: .text(Ticket.Status.cancelled.name)
+                    case .status where order?.tickets.isEmpty == true: .text(Ticket.Status.cancelled.name)
                     case .holder: QueryValue(text: order?.statedName)
                     default: .null
                     }

@@ -130,6 +130,7 @@ struct TableReader: Sendable {
             try entries.records(of: OfflineGift.self).flatMap {
                 builder.refunds(of: $0.payment, id: $0.id, event: ($0.event, events[$0.event]), in: zone)
             }
+        case (.offlineGifts, .allDonations): try await builder.offlineDonations(entries, in: zone, giftScan())
         case (.offlineGifts, _): try await builder.offlineGifts(entries, in: zone, giftScan())
         }
     }

@@ -73,10 +73,12 @@ enum TableSection: Sendable {
             return events.map { .event($0) } + [.offlineSales(events: names)]
         case .tickets: try await readReturns(of: &events, in: snapshot)
         case .movements, .gifts: try await readHomes(of: &events, in: snapshot)
-        case .allGifts:
+        case .allGifts, .allDonations:
             try await readHomes(of: &events, in: snapshot)
             let offline = try await snapshot.offlineTotals(of: ids, organization).reduce(0) { $0 + Int($1.count) }
-            return events.map { .event($0) } + (offline > 0 ? [.offlineGifts(count: offline)] : [])
+            // The totals do not count bounced gifts.
+            return events.map { .event($0) }
+                + (offline > 0 || table == .allDonations ? [.offlineGifts(count: offline)] : [])
         }
         return events.map { .event($0) }
     }

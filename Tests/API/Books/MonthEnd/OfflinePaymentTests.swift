@@ -56,6 +56,39 @@ import Testing
         }
     }
 
+    @Test func theReportOfDonationsHasABouncedGiftAsTheBooksDo() async throws {
+        try await TreasurerScene.run { scene in
+            let gift = try await scene.cheque(20_000, on: "2031-02-11")
+            try await scene.void(scene.cheque(700))
+            try await scene.change(gift, "refunds", #"{"amount": 5000, "date": "2031-02-13"}"#)
+            try await scene.change(gift, "bounce", #"{"date": "2031-03-02"}"#)
+            let body = #"{"organizationId": "\#(scene.organization)", "report": "donations", "format": "csv"}"#
+            let file = try await scene.client.send(
+                .get,
+                "/v1/reports/\(scene.create("/v1/reports", body))/file",
+                as: scene.tess
+            )
+            let rows = try file.columns("at", "amount", "returned", "donor").map {
+                [String($0[0].prefix(10))] + $0[1...]
+            }
+            #expect(
+                rows == [
+                    ["2031-02-11", "200.00", "50.00", "Margaret Okafor"],
+                    ["2031-03-02", "-200.00", "0.00", "Margaret Okafor"],
+                ]
+            )
+            expect(try await [scene.changes(february)["gifts"], scene.changes(march)["gifts"]] == [-20_000, 20_000])
+        }
+    }
+
+    @Test func theEffectOfABounceSaysThatThePayerIsNotified() async throws {
+        try await TreasurerScene.run { scene in
+            let tess = try await scene.browser()
+            let form = try await tess.open(scene.page(of: scene.cheque(800)) + "/bounce").form()
+            try await tess.send(form, ["date": "2031-03-09"]).text.expect(has: "is told by email")
+        }
+    }
+
     @Test func moneyThatIsHandedBackNeverReachesTheBank() async throws {
         try await TreasurerScene.run { scene in
             let (cheque, cash) = try await (scene.cheque(800), scene.cheque(100, method: "cash"))

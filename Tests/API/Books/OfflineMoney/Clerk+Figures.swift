@@ -131,10 +131,14 @@ extension Clerk {
             paths.append("/v1/reports/\(try await send(.post, "/v1/reports", body)["id"].plain)/file")
         }
         try await runJobs()
+        let received = charity.payments.filter { $0.order == nil }
+        let bounces: [Row] = received.compactMap { gift in
+            gift.bouncedOn.map { [$0, (-gift.amount).dollars, 0.dollars] }
+        }
         compare(
             "report of donations",
             try await get(paths[0]).columns("at", "amount", "returned").map { [$0[0].prefix(10), $0[1], $0[2]] },
-            gifts.map { [$0.day, $0.amount.dollars, $0.refunded.dollars] }
+            received.map { [$0.day, $0.amount.dollars, $0.refunded.dollars] } + bounces
         )
         compare(
             "report of refunds",

@@ -130,10 +130,13 @@ extension CharityYear {
             try await query("select amount, returned, donor from gifts"),
             gifts.filter(\.isOnline).map { [$0.gross, $0.gross - $0.net, donorName($0)] }
         )
+        let bounces = model.items.filter(\.hasBounced).flatMap { item -> [[any CustomStringConvertible]] in
+            [item.gross, -item.gross].map { [$0.dollars, 0.dollars, donorName(item), item.method] }
+        }
         expect(
             "report donations",
             try await report("donations").columns("amount", "returned", "donor", "source"),
-            gifts.map { [$0.gross.dollars, ($0.gross - $0.net).dollars, donorName($0), $0.method] }
+            gifts.map { [$0.gross.dollars, ($0.gross - $0.net).dollars, donorName($0), $0.method] } + bounces
         )
         expect(
             "report sales",

@@ -11,6 +11,7 @@ struct YearModel {
         var payer: Int?
         var isTicket = false
         var isVoid = false
+        var hasBounced = false
         var refunded = 0
         var chargedBack = 0
         var fee = 0
@@ -60,7 +61,7 @@ struct YearModel {
     /// - Parameter day: The day on which the bank returns a deposited cheque.
     mutating func void(_ index: Int, bouncedOn day: String? = nil) {
         let item = items[index]
-        items[index].isVoid = true
+        (items[index].isVoid, items[index].hasBounced) = (true, day != nil)
         book(item.gross, debit: "gifts", credit: day == nil ? item.asset : "bank", on: day ?? item.date)
         book(item.refunded, debit: item.asset, credit: "refunds", on: item.date)
     }
