@@ -140,8 +140,8 @@ struct DepositPages: OrganizerPageGroup {
             row.returned = item.returnedOn?.bookDay
             return row
         }
-        let lines = try await platform.giftImports.likelyDuplicates(of: deposit.organization, for: call.user())
-            .filter { line in line.alternatives.contains { $0.id.id == deposit.id.rawValue } }
+        let money = MoneyItem(MoneyReference(.deposit, deposit.id.rawValue), deposit.total, on: deposit.date)
+        let lines = try await platform.giftImports.lines(repeatedBy: money, of: deposit.organization)
         let view = DepositView(deposit: DepositRow(deposit), gifts: rows, duplicates: lines.map { DecidedLineView($0) })
         return .page("books-deposit", view, title: "Deposit of " + deposit.date.bookDay)
     }

@@ -141,7 +141,8 @@ extension ImportLine {
         return choices.filter { isGift || doubt != .replacing || $0 != .book }.map { choice in
             let text =
                 switch (doubt, choice) {
-                case (_, .pay): paymentText
+                case (_, .pay): paymentText(rest: "is a gift")
+                case (_, .overpay): paymentText(rest: "must be returned")
                 case (_, .assign): "It is a new gift from \(assignedDonor?.name ?? "a deleted donor")"
                 case (_, .ignore): "It is no gift or ticket: leave it out"
                 case (_, .separate): "It is a second payment"
@@ -164,10 +165,11 @@ extension ImportLine {
         }
     }
 
-    private var paymentText: String {
+    private func paymentText(rest fate: String) -> String {
         guard let due else { return "It pays an amount that is no longer due" }
         let rest = Money((amount ?? 0) - dueAmount, due.money.currency)
-        return due.choiceText + (rest.amount > 0 ? ". The other \(MoneyText.short(rest)) is a gift" : "")
+        let part = dueAmount > 0 ? "The other" : "The whole"
+        return due.choiceText + (rest.amount > 0 ? ". \(part) \(MoneyText.short(rest)) \(fate)" : "")
     }
 }
 

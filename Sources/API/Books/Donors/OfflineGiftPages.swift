@@ -164,7 +164,7 @@ struct OfflineGiftPages: PageGroup {
             isDeductible: gift.terms.isDeductible,
             asksPostmark: try await platform.receipts.asksPostmark(of: gift.organization),
             importLink: gift.importID.map { "\(visit.root)/imports/\($0)" },
-            payment: PaymentView(payment),
+            payment: try await PaymentView(payment, comparingWith: platform.giftImports),
             isHistory: gift.isHistory,
             isVoid: gift.isVoid,
             wasRecorded: !gift.isVoid && (call.query["recorded"] != nil || call.query["mailed"] != nil),

@@ -30,7 +30,11 @@ struct OfflinePaymentPages: OrganizerPageGroup {
     @Sendable private func showPayment(_ call: PageCall) async throws -> PageReply {
         let found = try await platform.offlinePayments.payment(target(call), for: call.user())
         if found.gift != nil { return .redirect("/organizations/\(found.organization)/offline-gifts/\(found.id)") }
-        return .page("offline-payment", PaymentView(found), title: "A payment for tickets")
+        return .page(
+            "offline-payment",
+            try await PaymentView(found, comparingWith: platform.giftImports),
+            title: "A payment for tickets"
+        )
     }
 
     private struct FormView: Sendable {
@@ -59,6 +63,7 @@ struct OfflinePaymentPages: OrganizerPageGroup {
 
     private func dueBack(_ found: RecordedPayment, _ visit: DonorsVisit) async throws -> Int64 {
         guard let order = found.order, let event = visit.event(found.event) else { return 0 }
+        if order.isPaidOnline { return found.payment.net.amount }
         return try await platform.registry[StaffOrders.self].sale(order.id, for: visit.user)
             .dueBack(of: ReservationID(found.id), at: event)
     }

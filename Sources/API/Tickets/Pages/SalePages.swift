@@ -149,7 +149,11 @@ struct SalePages: OrganizerPageGroup {
         let snapshot = try await platform.services.database.snapshot()
         let (returned, clock) = (sale.returns, EventTimeFormatter(event, platform.services.now))
         let (state, tone) = sale.label(at: platform.services.now)
-        let dueBack = sale.dueBack(at: event)
+        let surplus = try await snapshot.surplusPayments(of: reservation, event.organizationID)
+        let dueBack = Money(
+            surplus.reduce(sale.dueBack(at: event).amount) { $0 + $1.payment.net.amount },
+            event.currency
+        )
         let view = One(
             event: event.id.description,
             who: reservation.holderName(in: try await lookup.names([reservation.namedHolder])),
@@ -166,12 +170,12 @@ struct SalePages: OrganizerPageGroup {
             sign: MoneyText.sign(event.currency),
             id: reservation.id.description,
             isPaidOffline: reservation.paidOffline != nil,
-            payments: sale.offlinePayments.map { payment in
+            payments: (sale.offlinePayments + surplus).map { payment in
                 let text = "\(MoneyText.exact(payment.money)), \(payment.method.name), \(DonorsText.day(payment.date))"
                 return PaymentRow(state: payment.state, text: text, link: payment.pageLink)
             },
             dueBack: dueBack.amount > 0 ? MoneyText.exact(dueBack) : nil,
-            mayBePaidLate: reservation.isLapsedOrder || !reservation.isUnpaid && reservation.isPricedOffline,
+            mayBePaidLate: reservation.isLapsedOrder || !reservation.isUnpaid && reservation.isPricedSale,
             due: reservation.isUnpaid ? MoneyText.exact(sale.due) : nil,
             payBy: reservation.staffOrder?.payBy.map { DonorsText.day(event.day(at: $0)) },
             hasReceipt: sale.hasReceipt,

@@ -67,7 +67,10 @@ struct StaffOrderPages: OrganizerPageGroup {
             let response = try await call.runIdempotent {
                 try await platform.staffOrders.add(draft, to: event.id, once: key, answer: StaffOrderRoutes.created)
             }
-            return .redirect("/organize/\(event.id)/guests/new?added=\(try response.made(ReservationID.self))")
+            let id = try response.made(ReservationID.self)
+            let next = "/organize/\(event.id)/guests/new?added=\(id)"
+            guard case .offline = draft.settlement else { return .redirect(next) }
+            return .redirect(try await pageOfDoubtfulPayment(for: id, at: event, call) ?? next)
         }
     }
 
@@ -128,7 +131,7 @@ struct StaffOrderPages: OrganizerPageGroup {
         let event = try await lookup.event(call).record
         let order = try await platform.tickets.reservations.reservation(call.id("reservation"), for: call.user())
             .reservation
-        guard order.event == event.id, order.staffOrder != nil else { throw Problem.notFound() }
+        guard order.event == event.id, order.staffOrder != nil || order.isPaidOnline else { throw Problem.notFound() }
         return (event, order)
     }
 
@@ -136,7 +139,7 @@ struct StaffOrderPages: OrganizerPageGroup {
         let (event, order) = try await order(call)
         var form = call.form
         form.suggest(event.today(platform).description, for: "date")
-        if order.isLapsedOrder || order.isPricedOffline && order.outstanding == 0 {
+        if order.isLapsedOrder || order.isPricedSale && order.outstanding == 0 {
             form.suggest("yes", for: "allowExcess")
         }
         var view = PaymentView(order)
@@ -163,8 +166,21 @@ struct StaffOrderPages: OrganizerPageGroup {
                     answer: { ReservationSchemas.reservation.recorded($0, status: 200) }
                 )
             }
-            return .redirect("/organize/\(event.id)/sales/\(order.id)")
+            let next = "/organize/\(event.id)/sales/\(order.id)"
+            return .redirect(try await pageOfDoubtfulPayment(for: order.id, at: event, call) ?? next)
         }
+    }
+
+    /// Returns the page of an order's latest payment if an imported line may have booked the same money. It asks about that.
+    private func pageOfDoubtfulPayment(for id: ReservationID, at event: Event, _ call: PageCall) async throws -> String?
+    {
+        let sale = try await platform.staffOrders.sale(id, for: call.user())
+        let surplus = try await platform.services.database.snapshot()
+            .surplusPayments(of: sale.reservation, event.organizationID)
+        guard let latest = (sale.offlinePayments + surplus).last else { return nil }
+        let money = MoneyItem(MoneyReference(.sale, latest.id.rawValue), latest.money, on: latest.date)
+        let lines = try await platform.registry[GiftImports.self].lines(repeatedBy: money, of: event.organizationID)
+        return lines.isEmpty ? nil : latest.pageLink
     }
 
     @Sendable private func showReminder(_ call: PageCall) async throws -> PageReply {

@@ -167,7 +167,8 @@ package struct StaffOrderRoutes: RouteGroup {
         entry.postmarkedOn = body.alternative("postmarkedOn", .date, aboutPostmark)
         let about = "Settles an unpaid order at any amount. Its price becomes what was paid."
         entry.isFinal = body.optional("final", .rareFlag, or: false, about)
-        let excess = "Accepts more than is due, also for a paid or expired order. Staff must return the excess."
+        let excess =
+            "Accepts more than is due, also for an expired order or a sale that is paid in any way. Staff must return the excess."
         entry.allowsExcess = body.optional("allowExcess", .rareFlag, or: false, excess)
         return entry
     }

@@ -46,7 +46,7 @@ extension OfflinePayments {
         by user: UserID,
         in txn: Transaction
     ) async throws -> UInt64 {
-        guard let order = try await orders.payableOrder(id, of: organization, in: txn),
+        guard let order = try await orders.order(id, of: organization, in: txn), order.outstanding > 0,
             order.currency == payment.money.currency
         else {
             let rule = "must be an unpaid order of the organization in \(payment.money.currency.code)"

@@ -23,7 +23,8 @@ package struct GiftImports: Sendable {
         reading nextChunk: () async throws -> [UInt8]?,
         answer: (GiftImport) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        let snapshot = try await context.snapshot(for: user, of: organization)
+        let snapshot = try await context.database.snapshot().remembering()
+        try await context.authorize(user, for: organization, in: snapshot)
         try context.requireLevel()
         guard let event else { throw DomainError.invalid("/eventId", "required", "is required") }
         let cause = try await context.eventForGifts(event, of: organization, in: snapshot)

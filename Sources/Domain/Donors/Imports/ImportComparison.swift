@@ -266,14 +266,14 @@ final class ImportComparison {
         }
         ask(question)
         let answer = question.answer(upload.layout?.rules)
-        let isPayment = answer == .pay || answer == nil && question.doubt == .payment
+        let isPayment = answer?.isPayment == true || answer == nil && question.doubt == .payment
         let isMatched = question.doubt == .probablyKnown && !isPayment
         if isPayment { forecast.payments += 1 }
         if isMatched, !question.isSettled { forecast.probablyKnown += 1 }
         guard let net = line.net else { return }
         if isMatched { forecast.new -= 1 }
         if question.isSettled { forecast.known += 1 }
-        guard answer == .skip || answer == .pay else { return }
+        guard answer == .skip || answer?.isPayment == true else { return }
         forecast.bookable -= 1
         forecast.bookableSum -= net
     }

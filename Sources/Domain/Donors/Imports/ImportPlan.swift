@@ -25,8 +25,12 @@ package enum ImportAnswer: UInt64, Hashable, Sendable, CaseIterable {
     case assign
     /// These two end the question: they untick the row, or make it a new line.
     case ignore, separate
+    /// All of it pays the proposed invoice, and staff must return what is not due.
+    case overpay
 
     package var name: String { "\(self)" }
+
+    var isPayment: Bool { self == .pay || self == .overpay }
 }
 
 /// What the pages ask before they confirm an import. The API only warns of it. The raw values are persisted.
@@ -75,6 +79,8 @@ struct ImportPlan: Record, Hashable {
         /// The invoice or promise that the row may pay, and the part of the row that is due.
         var due: MoneyReference?
         var dueAmount: Int64 = 0
+        /// Whether the row is more than is due for an invoice.
+        var exceedsInvoice = false
         /// The donor who may be its payer.
         var donor: DonorID?
         /// Groups the lines of one payer. Only a statement's new lines have one.
@@ -90,6 +96,7 @@ struct ImportPlan: Record, Hashable {
             var choices = doubt.choices
             if doubt == .probablyKnown, rules?.keepsDecisions == true { choices.append(.ignore) }
             if donorChoice(rules) != nil { choices.insert(.assign, at: 0) }
+            if exceedsInvoice { choices.insert(.overpay, at: 0) }
             if dueAmount > 0 { choices.insert(.pay, at: 0) }
             return choices
         }
@@ -119,6 +126,7 @@ struct ImportPlan: Record, Hashable {
             dueAmount = try reader.signed(ifPresent: 11) ?? 0
             donor = try reader.id(ifPresent: 12)
             payer = try reader.number(ifPresent: 13)
+            exceedsInvoice = try reader.flag(ifPresent: 14) ?? false
         }
 
         func write(to writer: inout RecordWriter) {
@@ -135,6 +143,7 @@ struct ImportPlan: Record, Hashable {
             writer.signed(11, dueAmount == 0 ? nil : dueAmount)
             writer.id(12, donor)
             writer.number(13, payer)
+            writer.flag(14, exceedsInvoice ? true : nil)
         }
     }
 

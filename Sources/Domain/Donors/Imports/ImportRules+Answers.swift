@@ -76,7 +76,7 @@ extension ImportRules {
             let isRecordedNow = old.match == nil && new.proposal == .skip
             let isChanged =
                 switch answer {
-                case .pay: old.due != new.due || new.dueAmount < old.dueAmount
+                case .pay, .overpay: old.due != new.due || new.dueAmount < old.dueAmount
                 case .assign: old.donorChoice(self) != new.donorChoice(self)
                 default: false
                 }

@@ -69,7 +69,7 @@ package struct OfflineSale: Record, Hashable {
     /// The day on which staff gave the last of the money back.
     package var returnedOn: CalendarDate? { payment.refunded < money.amount ? nil : payment.refunds.map(\.date).max() }
 
-    /// - Parameter held: An unpaid order, or a hold at its full price.
+    /// - Parameter held: A sale, or a hold at its full price.
     init(
         _ entry: Entry,
         id: ReservationID,
@@ -78,7 +78,7 @@ package struct OfflineSale: Record, Hashable {
         at now: Instant
     ) throws(DomainError) {
         var errors = ValidationErrorCollector()
-        let amount = entry.amount ?? (held.isSold ? held.outstanding : held.total.amount)
+        let amount = entry.amount ?? (held.isSold && !held.isPaidOnline ? held.outstanding : held.total.amount)
         if !Entry.amounts.contains(amount) {
             errors.add("/amount", "out-of-range", "must be from 1 to \(Entry.amounts.upperBound) minor units")
         }

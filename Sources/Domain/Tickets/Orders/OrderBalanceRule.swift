@@ -19,7 +19,8 @@ struct OrderBalanceRule: VerificationRule {
         let key = TicketKeys.reservation(sale.order, of: sale.holder)
         let sums = Expectation(Self.name, key, "the balance of order \(sale.order)") { (order: Reservation) in
             // The order's last payment in the scan has seen all of them.
-            seen.count < order.offlinePaymentIDs.count || order.staffOrder?.agrees(with: seen) == true
+            order.isPaidOnline || seen.count < order.offlinePaymentIDs.count
+                || order.staffOrder?.agrees(with: seen) == true
         }
         guard sale.isVoid || !sale.payment.refunds.isEmpty else { return [sums] }
         let leftover = Expectation(Self.name, key) { entry in
@@ -44,7 +45,7 @@ extension StaffOrder {
 
 extension Reservation {
     fileprivate func stillCounts(_ payment: OfflinePayment) -> Bool {
-        guard status == .paid, let terms = staffOrder else { return false }
+        guard status == .paid, !isPaidOnline, let terms = staffOrder else { return false }
         if payment.isVoid { return terms.voided == 0 }
         return payment.refunds.contains(where: \.isUnclassified) && (isUnpaid || !terms.laterPayments.isEmpty)
     }

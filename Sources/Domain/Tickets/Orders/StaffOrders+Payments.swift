@@ -33,10 +33,11 @@ extension StaffOrders {
         let orders = Dictionary(sales.map { ($0.reservation.id, $0) }) { first, _ in first }
         return payments.map { payment in
             let order = orders[payment.order]
+            let isSurplus = order?.reservation.isPaidOnline == true
             return ListedOfflineSale(
                 sale: payment,
                 name: order?.reservation.company ?? order?.reservation.statedName,
-                dueBack: order?.dueBack(of: payment.id, at: event) ?? 0
+                dueBack: isSurplus ? payment.payment.net.amount : order?.dueBack(of: payment.id, at: event) ?? 0
             )
         }
     }
@@ -46,14 +47,14 @@ extension StaffOrders {
         try await context.event(id, organizedBy: user, or: .notFound, in: services.database.snapshot()).organizationID
     }
 
-    /// Returns nil unless the order belongs to the organization and has an amount outstanding.
-    package func payableOrder(
+    /// Returns nil unless the order belongs to the organization.
+    package func order(
         _ id: ReservationID,
         of organization: OrganizationID,
         in txn: Transaction
     ) async throws -> Reservation? {
         guard let holder = try await txn.record(ReservationHolder.self, at: TicketKeys.holder(of: id))?.record,
-            let order = try await txn.reservation(id, of: holder.user), order.outstanding > 0,
+            let order = try await txn.reservation(id, of: holder.user),
             try await txn.event(order.event)?.organizationID == organization
         else { return nil }
         return order
@@ -71,6 +72,7 @@ extension StaffOrders {
         in txn: Transaction
     ) async throws -> OfflineSale {
         try old.requireNoPendingPayment()
+        if old.isPaidOnline, entry.allowsExcess { return try await addSurplus(entry, to: old, newID: newID, in: txn) }
         var entry = entry
         if !old.isSold {
             // A late success of its card payment could still buy the places.
@@ -122,9 +124,9 @@ extension StaffOrders {
     ) async throws {
         var sale = old
         sale.payment = payment
-        guard txn.level >= .invoices, let before = try await txn.reservation(old.order, of: old.holder) else {
-            return try await save(sale, replacing: old, in: txn)
-        }
+        guard txn.level >= .invoices, let before = try await txn.reservation(old.order, of: old.holder),
+            !before.isPaidOnline
+        else { return try await save(sale, replacing: old, in: txn) }
         var all = try await txn.offlinePayments(of: before, old.organization)
         guard let index = all.firstIndex(where: { $0.id == old.id }) else { throw DomainError.notFound }
         let agreed = all[index].agreedPrice

@@ -118,14 +118,14 @@ package struct StaffOrders: Sendable {
         answer: (VisibleReservation) -> RecordedResponse
     ) async throws -> IdempotentResult {
         let known = try await reservations.find(id, for: key.caller, in: services.database.snapshot()).record
-        guard known.staffOrder != nil else { throw DomainError.notFound }
+        guard known.staffOrder != nil || known.isPaidOnline && entry.allowsExcess else { throw DomainError.notFound }
         try await reservations.closeCheckout(of: id, by: key.caller)
         let homes = Array(repeating: Home(of: known.event), count: Int(known.places))
         let tickets = try await services.ids.mint(at: homes).sorted().map { TicketID($0) }
         return try await Requests(services).run(key, .init(.reservationChange, id)) { txn in
             guard let held = try await txn.reservation(id, of: known.holder) else { throw DomainError.notFound }
             let event = try await context.event(held.event, organizedBy: key.caller, or: .notFound, in: txn)
-            let isExcess = entry.allowsExcess && (held.isLapsedOrder || held.isSold && held.isPricedOffline)
+            let isExcess = entry.allowsExcess && (held.isLapsedOrder || held.isPricedSale)
             let isTooLate = event.status == .cancelled && !held.isSold && txn.level >= .paymentMovements
             if held.outstanding > 0 || isExcess || isTooLate {
                 let newID = ReservationID(tickets[0].rawValue)

@@ -19,6 +19,7 @@ struct DinnerRule: VerificationRule {
             let key = TicketKeys.reservation(sale.order, of: sale.holder)
             return [
                 Expectation("offline-sale", key, "the order of offline sale \(sale.id)") { (order: Reservation) in
+                    if order.isPaidOnline { return order.paidOffline == nil }
                     let later = order.staffOrder?.laterPayments ?? []
                     let isListed =
                         later.isEmpty ? order.paidOffline == sale.money : ([order.id] + later).contains(sale.id)

@@ -30,6 +30,20 @@ import Testing
         }
     }
 
+    @Test func everyPreviewSaysThatAnonymousGiftsAreNotCompared() async throws {
+        try await TreasurerScene.run { scene in
+            let browser = try await scene.browser()
+            for amount in [50, 60] {
+                if amount == 60 { try await scene.give(6_000, anonymous: true) }
+                let upload = try await scene.previewStatement(["2031-03-10,Dora,,\(amount).00,,100.00"])
+                expect(try await scene.openQuestions(of: upload) == [])
+                try await browser.open(scene.importPage(upload)).text.expect(
+                    has: "Anonymous online gifts are never compared"
+                )
+            }
+        }
+    }
+
     @Test func anUntickedLineStaysOutUntilItIsTickedAgain() async throws {
         try await TreasurerScene.run { scene in
             let rows = [Self.tom, "2031-03-07,County Council,,900.00,,1000.00"]

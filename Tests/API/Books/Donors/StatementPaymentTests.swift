@@ -101,6 +101,17 @@ import Testing
         }
     }
 
+    @Test func anExcessCanBeMoneyToReturn() async throws {
+        try await Self.afterDinner { scene, order in
+            let upload = try await scene.previewStatement(["2031-03-09,Acme Ltd,INV-000001,1600.00,,1600.00"])
+            try await scene.confirmStatement(upload, #""answers": [{"line": 2, "answer": "overpay"}]"#)
+            expect(try await Self.due(order, scene) == [0, 400_000])
+            expect(try await scene.validGifts() == [])
+            let sales = try await scene.json(.get, "/v1/events/\(scene.event)/offline-sales")["items"].elements
+            #expect(sales.map { $0["amountDueBack"].int } == [10_000, 0])
+        }
+    }
+
     @Test func aMatchedPaymentIsNotOfferedToTheNextInstalment() async throws {
         try await Self.afterDinner { scene, _ in
             try await scene.confirmStatement(scene.previewStatement([Self.rows[0]]))

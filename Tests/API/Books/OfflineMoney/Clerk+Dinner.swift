@@ -74,11 +74,11 @@ extension Clerk {
         }
     }
 
-    /// Returns whether the payments for an order exceed its price since a seat was cancelled.
+    /// Returns whether the payments for an order exceed its price, for example since a seat was cancelled.
     func isOverpaid(_ purpose: ModelCharity.Purpose) -> Bool {
         guard case .order(let index) = purpose else { return false }
         let (order, paid) = (charity.orders[index], charity.payments.filter { $0.purpose == purpose }.map(\.amount))
-        return order.seats < dinner.orders[index].tickets.count && paid.total > order.price
+        return order.isOverpaid || order.seats < dinner.orders[index].tickets.count && paid.total > order.price
     }
 
     /// Cancels the dinner, an order or one of its seats. Money for them may have arrived without being entered.

@@ -137,9 +137,6 @@ extension Clerk {
             if let entry = entries[index]?.payment {
                 let isRight = (entry.amount, entry.day, entry.payer) == (truth.amount, truth.day, truth.payer)
                 if !isRight { try await settle([index]) }
-            } else if isOverpaid(truth.purpose) {
-                // A line pays at most what is due. Only staff can record an excess that is to be returned.
-                try await settle([index])
             } else if charity.payments(for: truth.purpose).contains(where: { $0 < index && isTakenBack($0) }) {
                 try await settlePayments(before: index)
             }
@@ -156,6 +153,8 @@ extension Clerk {
             return !enteredDeposits.contains(number)
                 || charity.deposits[number].payments.contains { entries[$0]?.payment != charity.payments[$0] }
         case .transfer(let index):
+            // A changed decision would make a gift of the excess.
+            if isOverpaid(charity.payments[index].purpose) { return false }
             return entries[index] == nil && dice.oneIn(8) && statements.overlooked.insert(line).inserted
         }
     }
@@ -199,7 +198,11 @@ extension Clerk {
                 ? "assign" : "book"
         }
         let kind = charity.payments[index].order == nil ? "promise" : "invoice"
-        if row["due"].cells("kind", "id") == [kind, debt] { return "pay" }
+        if row["due"].cells("kind", "id") == [kind, debt] {
+            let isExcess =
+                isOverpaid(charity.payments[index].purpose) && row["choices"].elements.contains(.string("overpay"))
+            return isExcess ? "overpay" : "pay"
+        }
         if !reference(of: line).isEmpty { throw Failure("line \(row["line"].plain) is not offered its \(kind)") }
         statements.overlooked.insert(line)
         return "ignore"

@@ -96,6 +96,7 @@ final class Clerk {
             if dice.oneIn(8) { try await runJobs() }
         }
         try await catchUp()
+        if dice.oneIn(3) { charity.overpayInvoice(dice) }
         try await importStatement(charity.statement.indices)
         try await catchUp()
         try await runYearEnd()

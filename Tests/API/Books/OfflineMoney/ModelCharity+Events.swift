@@ -18,6 +18,15 @@ extension ModelCharity {
         receive(amount, from: orders[index].buyer, for: .order(index), by: Self.method(dice))
     }
 
+    /// The invoice may be open, paid or cancelled.
+    mutating func overpayInvoice(_ dice: Dice) {
+        guard let index = dice.pick(orders.indices.filter { orders[$0].hasInvoice }) else { return }
+        let lost = max(0, -kept(for: .order(index)))
+        let amount = 2 * Self.seatPrice + lost + dice.number(in: 1...9_000)
+        receive(amount, from: orders[index].buyer, for: .order(index), by: .transfer)
+        orders[index].isOverpaid = true
+    }
+
     mutating func payPromise(_ dice: Dice) {
         guard let index = dice.pick(promises.indices.filter { due(ofPromise: $0) > 0 }) else { return }
         let amount = Self.allOrPart(of: due(ofPromise: index), dice)

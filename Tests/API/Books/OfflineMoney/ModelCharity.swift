@@ -47,6 +47,7 @@ struct ModelCharity {
         /// Zero once it is cancelled.
         var price: Int
         let hasInvoice: Bool
+        var isOverpaid = false
     }
 
     struct Promise {

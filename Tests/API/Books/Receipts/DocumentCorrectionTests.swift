@@ -358,6 +358,17 @@ import Testing
         }
     }
 
+    @Test func aReceiptShowsEachInstallmentWithItsDay() async throws {
+        try await PaymentScene.run(in: "US") { scene in
+            let order = try await scene.order(Self.table, Self.byInvoice)
+            for (date, amount) in [("2025-12-15", 2_000_00), ("2026-01-20", 400_00)] {
+                let body = #"{"method": "cheque", "date": "\#(date)", "amount": \#(amount)}"#
+                try await scene.post(order + "/offline-payment", body)
+            }
+            try await scene.world.get(order + "/receipt").pdfText.expect(has: "2025", "2,000.00", "2026", "$400.00")
+        }
+    }
+
     @Test func aValidReceiptForMoneyThatIsDueBackIsListed() async throws {
         try await PaymentScene.run(in: "US") { scene in
             let world = scene.world

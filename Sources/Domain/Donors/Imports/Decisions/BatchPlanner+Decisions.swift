@@ -61,7 +61,7 @@ extension BatchPlanner {
     mutating func planNew(_ candidate: ImportCandidate, as transaction: DonorDigest?) {
         if let match = candidate.confirmedMatch, adopt(match, candidate, as: transaction) { return }
         guard candidate.action == .book else { return }
-        guard candidate.answer == .pay, let question = candidate.question, let due = question.due,
+        guard candidate.answer?.isPayment == true, let question = candidate.question, let due = question.due,
             let decision = newDecision(.payment, candidate)
         else { return book(candidate, as: transaction) }
         var entry = candidate.payment.entry
@@ -74,7 +74,8 @@ extension BatchPlanner {
             due: due,
             amount: question.dueAmount,
             entry: entry,
-            contact: contact
+            contact: contact,
+            returnsExcess: candidate.answer == .overpay
         )
     }
 

@@ -8,13 +8,17 @@ package struct DecidedLine: Sendable {
     /// The gift, sale or deposit that the line is.
     package let subject: MoneyItem?
     package let alternatives: [MoneyItem]
+    /// The recorded money that may repeat what the line has booked, unless staff have denied it.
+    let repetitions: [MoneyMatch]
+
     /// Whether the line has booked money that staff have probably recorded again.
-    package let mayBeDuplicate: Bool
+    package var mayBeDuplicate: Bool { repetitions.contains(where: \.isProbableRepetition) }
 }
 
 extension GiftImports {
     private static let linesCheckedForDuplicates = 200
     private static let maxAlternatives = 10
+    private static let maxLinesNearPayment = 20_000
 
     /// Returns a page of an import's decisions, in the file's order.
     package func decisions(of id: GiftImportID, _ page: PageRequest, for user: UserID) async throws -> Page<DecidedLine>
@@ -31,11 +35,33 @@ extension GiftImports {
     package func likelyDuplicates(of organization: OrganizationID, for user: UserID) async throws -> [DecidedLine] {
         let snapshot = try await context.snapshot(for: user, of: organization)
         let list = DecisionKeys.booked(by: organization)
-        var rest = try await snapshot.decisions(under: [list], limit: Self.linesCheckedForDuplicates, of: organization)[
-            0
-        ]
-        .filter { !$0.appearances.isEmpty }
-        var found: [DecidedLine] = []
+        let latest = try await snapshot.decisions(
+            under: [list],
+            limit: Self.linesCheckedForDuplicates,
+            of: organization
+        )
+        return try await review(latest[0], snapshot).filter(\.mayBeDuplicate)
+    }
+
+    /// Returns the lines that may have booked the same money as a gift, sale or deposit. It checks no permission.
+    ///
+    /// A line under another name counts only if there is no likelier one.
+    package func lines(repeatedBy item: MoneyItem, of organization: OrganizationID) async throws -> [DecidedLine] {
+        let snapshot = try await context.database.snapshot()
+        let distance = item.id.kind == .sale ? MoneyCatalog.maxDaysByReference : MoneyMatcher.maxDays
+        let days = max(0, item.date.daysSince1970 - distance)...item.date.daysSince1970 + distance
+        let near = try await snapshot.bookedDecisions(on: days, limit: Self.maxLinesNearPayment, of: organization)
+        let found = try await review(near.filter { $0.money == item.money }, snapshot).compactMap { line in
+            line.repetitions.first { $0.id == item.id }.map { (line: line, match: $0) }
+        }
+        let probable = found.filter(\.match.isProbableRepetition)
+        return (probable.isEmpty ? found : probable).sorted { $0.match.distance < $1.match.distance }
+            .prefix(Self.maxAlternatives).map(\.line)
+    }
+
+    /// Reviews decisions of any imports.
+    private func review(_ decisions: [LineDecision], _ snapshot: Snapshot) async throws -> [DecidedLine] {
+        var (rest, found) = (decisions.filter { !$0.appearances.isEmpty }, [DecidedLine]())
         // Matching depends only on an import's layout and currency.
         while let first = rest.first {
             let isAlike = { (other: LineDecision) in
@@ -43,7 +69,7 @@ extension GiftImports {
             }
             let key = DonorKeys.giftImport(first.appearances[0].upload)
             if let upload = try await snapshot.record(GiftImport.self, at: key)?.record {
-                found += try await review(rest.filter(isAlike), in: upload, snapshot).filter(\.mayBeDuplicate)
+                found += try await review(rest.filter(isAlike), in: upload, snapshot)
             }
             rest.removeAll(where: isAlike)
         }
@@ -56,7 +82,7 @@ extension GiftImports {
     func review(_ decisions: [LineDecision], in upload: GiftImport, _ snapshot: Snapshot) async throws -> [DecidedLine]
     {
         guard let firstDay = decisions.map(\.date.daysSince1970).min() else { return [] }
-        let matcher = MoneyMatcher(upload, hasDecisions: true, context)
+        let matcher = MoneyMatcher(upload, hasDecisions: true, payers: .any, context)
         let catalog = try await matcher.catalog(from: firstDay, snapshot)
         let subjects = try await snapshot.items(decisions.flatMap(\.claims), catalog)
         let lines = decisions.map { decision in
@@ -74,20 +100,22 @@ extension GiftImports {
             let all = (recorded.compactMap { items[$0.id] } + due).filter {
                 $0.money.amount > 0 && seen.insert($0.id).inserted
             }
-            // A line such as `CHEQUE DEPOSIT` has become a donor, which must not hide the deposit.
-            let isRepeated = recorded.prefix(Self.maxAlternatives).contains {
-                ($0.basis < .amount || $0.id.kind == .deposit) && !decision.declined.contains($0.id.id)
-            }
+            let open = recorded.prefix(Self.maxAlternatives).filter { !decision.declined.contains($0.id.id) }
             let subject = decision.claims.last.flatMap { subjects[$0] }
             return DecidedLine(
                 decision: decision,
                 appearance: decision.appearances.first { $0.upload == upload.id } ?? decision.appearances[0],
                 subject: subject,
                 alternatives: decision.money.amount > 0 ? Array(all.prefix(Self.maxAlternatives)) : [],
-                mayBeDuplicate: isRepeated && subject != nil && decision.kind != .recorded
+                repetitions: subject != nil && decision.kind != .recorded ? open : []
             )
         }
     }
+}
+
+extension MoneyMatch {
+    /// A line such as `CHEQUE DEPOSIT` has become a donor, which must not hide the deposit.
+    fileprivate var isProbableRepetition: Bool { basis < .amount || id.kind == .deposit }
 }
 
 extension Snapshot {

@@ -116,6 +116,22 @@ extension Snapshot {
         return ids.map { list in list.compactMap { found[$0] } }
     }
 
+    /// Returns the decisions that have booked a gift or a payment on some days, latest first.
+    func bookedDecisions(
+        on days: ClosedRange<Int>,
+        limit: Int,
+        of organization: OrganizationID
+    ) async throws -> [LineDecision] {
+        let list = DecisionKeys.booked(by: organization)
+        let range = KeyRange(
+            list.appendingNewestFirst(UInt64(days.upperBound)).bytes,
+            list.appendingNewestFirst(UInt64(days.lowerBound)).range.upper
+        )
+        let ids = try await firstKeys(in: [range], limit: limit)[0].map { LineID(endOf: $0) }
+        let found = try await decisions(ids, of: organization)
+        return ids.compactMap { found[$0] }
+    }
+
     /// Returns the decisions that account for each item. An item has about one for each source of files.
     func claims(of money: [MoneyReference], _ organization: OrganizationID) async throws -> [[LineDecision]] {
         try await decisions(under: money.map { DecisionKeys.claims(of: $0, organization) }, limit: 8, of: organization)

@@ -6,11 +6,13 @@ internal import KVStore
 struct LinePayment {
     let decision: LineDecision
     let due: MoneyReference
-    /// The part of the line that was due when staff confirmed it. The rest is an ordinary gift.
+    /// The part of the line that was due when staff confirmed it.
     let amount: Int64
     let entry: OfflineGiftEntry
     /// The payer's record, if it is known.
     let contact: DonorID?
+    /// Whether the rest belongs to the invoice's payment, and is to be returned. Otherwise it is an ordinary gift.
+    var returnsExcess = false
 
     /// Returns the completed decision. Returns nil, and writes nothing, if less is due by now.
     ///
@@ -21,7 +23,7 @@ struct LinePayment {
         if due.kind == .invoice {
             guard let sale = try await payInvoice(of: event, for: upload, in: book.txn, context) else { return nil }
             (decision.target, decision.order) = (MoneyReference(.sale, sale.id.rawValue), due.id)
-            (entry.amount, entry.refunds) = (entry.amount - amount, [])
+            (entry.amount, entry.refunds) = (entry.amount - sale.money.amount, [])
             if entry.amount == 0 { return decision }
         } else {
             guard let promise = try await context.promises?.promise(due, in: book.txn, book.reader.snapshot),
@@ -57,12 +59,15 @@ struct LinePayment {
         in txn: Transaction,
         _ context: DonorContext
     ) async throws -> OfflineSale? {
-        guard let holder = due.holder, let user = upload.actor,
-            let order = try await txn.reservation(ReservationID(due.id), of: holder), order.outstanding >= amount
+        guard let user = upload.actor,
+            let order = try await context.orders.order(ReservationID(due.id), of: upload.organization, in: txn),
+            order.outstanding >= amount
         else { return nil }
         let method = OfflineSale.Method(rawValue: entry.method.rawValue) ?? .transfer
         let reference = entry.reference?.split(whereSeparator: \.isWhitespace).joined(separator: " ")
-        let payment = OfflineSale.Entry(amount: amount, method: method, date: entry.date, reference: reference)
+        let paid = returnsExcess ? entry.amount : amount
+        var payment = OfflineSale.Entry(amount: paid, method: method, date: entry.date, reference: reference)
+        payment.allowsExcess = returnsExcess
         let id = ReservationID(try await context.services.ids.mint(at: [Home(of: event)])[0])
         do {
             return try await context.orders.addPayment(payment, to: order, newID: id, by: user, in: txn)

@@ -50,14 +50,14 @@ struct MoneyCatalog {
     /// Returns the sales and deposits that a line may be.
     ///
     /// - Parameter donors: The donors who may be its payer.
-    func recorded(like line: LineFacts, from donors: [Donor]) -> [MoneyMatch] {
+    func recorded(like line: LineFacts, from donors: [Donor], payers: MoneyMatcher.Payers = .own) -> [MoneyMatch] {
         guard let items = recordedByAmount[line.entry.amount], !line.isFromGateway else { return [] }
         return items.compactMap { item in
             let age = line.day - item.date.daysSince1970
             guard abs(age) <= Self.maxDaysByReference else { return nil }
             let basis: MoneyMatch.Basis? =
                 switch item.id.kind {
-                case .sale: self.basis(ofSale: item, line, donors, distance: abs(age))
+                case .sale: self.basis(ofSale: item, line, donors, payers, distance: abs(age))
                 case .deposit: abs(age) > MoneyMatcher.maxDays ? nil : donors.isEmpty ? .total : .amount
                 default: age >= 0 && donors.isEmpty ? .amount : nil
                 }
@@ -65,14 +65,20 @@ struct MoneyCatalog {
         }
     }
 
-    private func basis(ofSale sale: MoneyItem, _ line: LineFacts, _ donors: [Donor], distance: Int) -> MoneyMatch.Basis?
-    {
+    private func basis(
+        ofSale sale: MoneyItem,
+        _ line: LineFacts,
+        _ donors: [Donor],
+        _ payers: MoneyMatcher.Payers,
+        distance: Int
+    ) -> MoneyMatch.Basis? {
         let quoted = line.codes.flatMap { dueByCode[$0] ?? [] }
         if let invoice = quoted.first(where: { $0.codes.contains(where: sale.codes.contains) }) {
             return invoice.money.amount < line.entry.amount || distance <= Self.maxDaysWhileDue ? .reference : nil
         }
         guard distance <= MoneyMatcher.maxDays, quoted.isEmpty else { return nil }
         if sale.isPaid(by: Self.names(line, donors)) { return .name }
+        if payers == .any, sale.movements.first?.account == .bank { return .amount }
         return sale.names.isEmpty || line.entry.donor == nil && donors.isEmpty ? .amount : nil
     }
 

@@ -7,6 +7,13 @@ internal import KVStore
 /// It reaches gifts through the line's donors, so its cost does not grow with the history. It cannot find an anonymous
 /// online gift, which is in no donor's list. Offline gifts without a donor take a limited scan of the lines' days.
 final class MoneyMatcher {
+    /// Whose transfers a statement's line may be, of those that staff have recorded.
+    enum Payers {
+        case own
+        /// For a booked line. It has made a donor of the bank's name for its payer, which staff may not have used.
+        case any
+    }
+
     /// A transfer takes days. Less than a week, so that a weekly gift does not resemble the one before it.
     static let maxDays = 5
     /// The offline gifts that one file may scan.
@@ -16,13 +23,15 @@ final class MoneyMatcher {
     private let upload: GiftImport
     private let context: DonorContext
     private let hasDecisions: Bool
+    private let payers: Payers
     private var loaded: MoneyCatalog?
     private var scanBudget: Int
 
     private var organization: OrganizationID { upload.organization }
 
-    init(_ upload: GiftImport, hasDecisions: Bool, _ context: DonorContext) {
+    init(_ upload: GiftImport, hasDecisions: Bool, payers: Payers = .own, _ context: DonorContext) {
         (self.upload, self.hasDecisions, self.context) = (upload, hasDecisions, context)
+        self.payers = upload.isStatement ? payers : .own
         scanBudget = upload.isStatement ? Self.maxScannedGifts.statement : Self.maxScannedGifts.other
     }
 
@@ -44,7 +53,7 @@ final class MoneyMatcher {
         let gifts = try await finder.gifts(of: donors, near: lines.map(\.day))
         var all = zip(lines, donors).map { line, donors in
             let own = donors.flatMap { gifts[$0.id] ?? [] }.compactMap { match(line, $0) }
-            let recorded = own + catalog.recorded(like: line, from: donors)
+            let recorded = own + catalog.recorded(like: line, from: donors, payers: payers)
             return LineMatches(recorded: recorded, due: catalog.due(like: line, from: donors), donors: donors)
         }
         let unrelated = try await addScannedGifts(to: &all, lines, events: catalog.query.events, finder.reader)
@@ -95,7 +104,7 @@ final class MoneyMatcher {
             guard let byDay = byAmount[line.entry.amount] else { continue }
             let days = (0...Self.maxDays).flatMap { $0 == 0 ? [line.day] : [line.day - $0, line.day + $0] }
             let isNameless = line.entry.donor == nil && all[index].donors.isEmpty
-            let isUnknownPayer = isStatement && all[index].donors.isEmpty
+            let isUnknownPayer = isStatement && all[index].donors.isEmpty || payers == .any
             for gift in days.lazy.flatMap({ byDay[$0] ?? [] }).prefix(Self.maxScannedMatches) {
                 guard var match = match(line, .init(gift)), !all[index].recorded.contains(where: { $0.id == match.id })
                 else { continue }

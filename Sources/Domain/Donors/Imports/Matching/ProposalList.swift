@@ -93,7 +93,7 @@ struct ProposalList {
     private mutating func assignDues(besides matches: [MoneyMatch?]) -> Set<Int> {
         var (paid, likely): ([MoneyReference: Int64], Set<Int>) = ([:], [])
         let order = lines.indices.filter { !lines[$0].due.isEmpty }
-            .map { (lines[$0].answer == .pay ? 0 : 1, lines[$0].due[0].isQuoted ? 0 : 1, lines[$0].day, $0) }
+            .map { (lines[$0].answer?.isPayment == true ? 0 : 1, lines[$0].due[0].isQuoted ? 0 : 1, lines[$0].day, $0) }
         for (_, _, _, index) in order.sorted(by: { $0 < $1 }) {
             let line = lines[index]
             let options = line.due.map {
@@ -103,9 +103,10 @@ struct ProposalList {
             guard let due = fitting ?? options.first(where: { $0.amount > 0 }) else { continue }
             lines[index].question.due = due.id
             lines[index].question.dueAmount = min(due.amount, line.amount)
+            lines[index].question.exceedsInvoice = due.id.kind == .invoice && line.amount > due.amount
             let isLikely = fitting != nil && line.amount <= due.amount
             if isLikely { likely.insert(index) }
-            if line.answer == .pay || line.answer == nil && isLikely && matches[index] == nil {
+            if line.answer?.isPayment == true || line.answer == nil && isLikely && matches[index] == nil {
                 paid[due.id, default: 0] += min(due.amount, line.amount)
             }
         }
