@@ -73,6 +73,9 @@ bench-verify: bench-programs # measure galactl verify at up to a million donatio
 bench-pages: bench-programs # measure the processor time of public pages with 1,000 and 10,000 events
 	Benchmarks/HTTP/pages.py $(OPTIONS)
 
+bench-search: programs # measure the search of events with 100, 1,000 and 10,000 events
+	Benchmarks/HTTP/search.py $(OPTIONS)
+
 bench-lists: bench-programs # measure the support queue and the searches for cases and guests at 2,000 and 20,000
 	Benchmarks/HTTP/lists.py $(OPTIONS)
 

@@ -78,6 +78,10 @@ class Node(Gala):  # type: ignore[misc]
         return " ".join("".join(self.random.choices(SYLLABLES, k=self.random.randint(2, 4))) for _ in range(count))
 
     def grow(self, size: int) -> None:
+        self.add_events(size)
+        self.await_rest()
+
+    def add_events(self, size: int) -> None:
         events = []
         for number in range(self.count, size):
             name = f"{self.words(2).title()} {self.random.choice(COMMON_WORDS)}"
@@ -86,6 +90,8 @@ class Node(Gala):  # type: ignore[misc]
         with concurrent.futures.ThreadPoolExecutor(8) as pool:
             list(pool.map(lambda event: self.post("/v1/events", event), events))
         self.count = max(self.count, size)
+
+    def await_rest(self) -> None:
         # The first rounds of maintenance complete the indexes of a new cluster.
         time.sleep(13)
         while True:
@@ -125,9 +131,6 @@ class Node(Gala):  # type: ignore[misc]
             (f"/causes/{self.cause}", OLDEST),
             (f"/causes/{self.cause}?utm_source=card", OLDEST),
             ("/", TOMORROW),
-            ("/?q=zyxwick", OLDEST),
-            ("/?q=village", "village"),
-            ("/?q=village+zyxwick", "zyxwick"),
         ]
         return [self.measure(path, expected, seconds) for path, expected in pages]
 
@@ -165,7 +168,6 @@ def main() -> None:
     finally:
         print("Milliseconds of processor time for each request")
         names = ["programs", "events", "cause page", "with ?utm_source=", "start page"]
-        names += ["search: 1 result", "a full page", "no result"]
         untyped_donations.table(names, rows, texts={"programs"})
 
 

@@ -111,7 +111,7 @@ def parts(size: Size, binaries: str) -> dict[str, Part]:
             },
         ),
         "gifts": Part(
-            f"wallet gifts to {size.users:,} events, 64 clients; peer: PostgreSQL's function",
+            f"wallet gifts to {size.users:,} events, 64 clients; peer: PostgreSQL, with the same jobs",
             workloads.gifts,
             {
                 "first gifts a second, peak": None,
@@ -120,9 +120,13 @@ def parts(size: Size, binaries: str) -> dict[str, Part]:
                 "repeated gifts a second, peak": None,
                 "repeated gifts a second, with their jobs": Target("≥", 1.5, "peer"),
                 "processor ms per repeated gift": None,
-                "imported gifts a second": Target("≥", 1.6, "old"),
             },
             workloads.postgresql_gifts,
+        ),
+        "import": Part(
+            f"an import of {size.import_rows:,} gifts",
+            workloads.imported_gifts,
+            {"imported gifts a second": Target("≥", 1.6, "old")},
         ),
         "tickets": Part(
             "ticket sales, 64 clients; peer: PostgreSQL's function",

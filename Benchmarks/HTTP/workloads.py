@@ -17,7 +17,7 @@ import mailsink
 import namespaces
 import night
 import peers
-import postgresql
+import receipts
 import rush
 import tickets
 import transactions
@@ -25,7 +25,6 @@ from clusters import untyped_costs
 from visitors import Loop, Request, Visitor
 
 # These modules have no type annotations.
-untyped_postgresql: Any = postgresql
 untyped_tickets: Any = tickets
 untyped_transactions: Any = transactions
 
@@ -168,11 +167,17 @@ def import_rate(cluster: Any, token: str, rows: int) -> float:
     return rows / seconds
 
 
+def imported_gifts(binaries: str, size: Size) -> Figures:
+    with running(clusters.Cluster("targets", binaries, FIRST_PORT)) as cluster:
+        [token], _ = open_wallets(cluster, 1, 0)
+        return {"imported gifts a second": import_rate(cluster, token, size.import_rows)}
+
+
 def gifts(binaries: str, size: Size) -> Figures:
     """Donors first give to any event, so that nearly every gift adds a donor record, and then each to one event."""
     figures: Figures = {}
     with running(limits.GivingCluster("targets", binaries, FIRST_PORT)) as cluster:
-        tokens, _ = open_wallets(cluster, size.users, size.users)
+        open_wallets(cluster, size.users, size.users)
         for kind in GIFT_KINDS:
             cluster.has_loyal_donors = kind == "repeated"
             # Also waits for the warm-up's jobs, which would otherwise count as the run's.
@@ -181,15 +186,20 @@ def gifts(binaries: str, size: Size) -> Figures:
             figures[f"{kind} gifts a second, peak"] = run.rate
             figures[f"{kind} gifts a second, with their jobs"] = run.sustained_rate
             figures[f"processor ms per {kind} gift"] = run.costs["processor"] + run.costs["afterwards"]
-        return figures | {"imported gifts a second": import_rate(cluster, tokens[0], size.import_rows)}
+    return figures
 
 
 def postgresql_gifts(size: Size) -> Figures:
-    """It has no jobs, and no donor records, so all four rates are the same."""
-    with running(untyped_postgresql.PostgreSQL(size.users)) as peer:
-        peer.give("function", size.users, 64, min(2, size.seconds))
-        rate = peer.give("function", size.users, 64, size.seconds)[0]
-    return {f"{kind} gifts a second, {how}": rate for kind in GIFT_KINDS for how in ("peak", "with their jobs")}
+    figures: Figures = {}
+    with running(receipts.ReceiptingPostgreSQL(size.users)) as peer:
+        for kind in GIFT_KINDS:
+            if kind == "repeated":
+                peer.add_loyal_donors()
+            peer.measure(kind, 64, min(2, size.seconds))
+            peak, sustained = peer.measure(kind, 64, size.seconds)
+            figures[f"{kind} gifts a second, peak"] = peak
+            figures[f"{kind} gifts a second, with their jobs"] = sustained
+    return figures
 
 
 class SellingCluster(limits.GivingCluster, tickets.SellingGala):
