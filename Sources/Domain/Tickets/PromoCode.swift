@@ -4,19 +4,19 @@ public import DomainCore
 public struct PromoCode: Record, Hashable {
     public let event: EventID
     /// The code as entered by the organizer. Matching ignores case and accents.
-    public internal(set) var code: String
+    public package(set) var code: String
     /// The discount per ticket.
-    public let discount: Discount
+    public package(set) var discount: Discount
     /// The maximum sum of all discounts in minor units, or nil for no limit.
-    public let budget: Int64?
+    public package(set) var budget: Int64?
     /// The maximum number of discounted tickets, or nil for no limit.
-    public let ticketLimit: Int64?
+    public package(set) var ticketLimit: Int64?
     /// The ticket types that the code applies to, or empty for all.
-    public let types: [TicketTypeID]
+    public package(set) var types: [TicketTypeID]
     /// The start of the validity period, inclusive.
-    public internal(set) var starts: Instant?
+    public package(set) var starts: Instant?
     /// The end of the validity period, exclusive.
-    public internal(set) var ends: Instant?
+    public package(set) var ends: Instant?
     /// The creation time.
     public internal(set) var made: Instant
     public var unknownFields = UnknownFields()

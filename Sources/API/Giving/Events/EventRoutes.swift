@@ -1,3 +1,4 @@
+internal import APIFrame
 package import APIKit
 internal import APIPlatform
 internal import HTTPTypes
@@ -91,11 +92,15 @@ struct EventRoutes: RouteGroup {
                 for: .users(foreign: 403),
                 hasVersion: true,
                 bodyBytesLimit: 64 << 10,
-                body: EventChange.read,
+                body: EventInput.fields.readChanges,
                 reply: .stored(EventSchemas.event.found()),
                 problems: [.illegalTransition, .capacityBelowSold]
             ) { call in
-                try await events.change(call.id("event"), seen: call.version, by: call.user(), call.body.apply)
+                try await events.change(call.id("event"), seen: call.version, by: call.user()) { event in
+                    let input = call.body.applied(to: EventInput(details: event.details))
+                    try event.currency.require(input.goalCurrency, at: "/goal/currency")
+                    return input.details
+                }
             },
             ending(.closeEvent, "Closes an event to new donations. Existing donations are kept.", as: .closed),
             ending(.cancelEvent, "Cancels an event. It accepts no more donations.", as: .cancelled),

@@ -1,3 +1,4 @@
+internal import APIFrame
 package import APIKit
 package import APIPlatform
 
@@ -65,121 +66,29 @@ package enum EventSchemas {
                 .id(OrganizationID.self),
                 "Absent for the caller's own events."
             )
-            var details = EventDetails(name: body.required("name", .text(1...200, bytes: nameBytes)))
-            let change = EventChange.optionalMembers(of: &body)
-            if case .set(let goal) = change.goal {
-                body.check(
-                    goal.currency == nil || goal.currency == currency,
-                    at: "goal",
-                    "currency",
-                    code: "currency-mismatch",
-                    "must be the event's currency, \(currency)"
-                )
-            }
-            change.apply(to: &details)
-            var draft = Self(currency: currency, organization: organization, details: details)
+            let input = EventInput.fields.read(&body).applied(to: EventInput(details: EventDetails(name: "")))
+            body.check(
+                input.goalCurrency ?? currency == currency,
+                at: "goal",
+                "currency",
+                code: "currency-mismatch",
+                "must be the event's currency, \(currency)"
+            )
+            var draft = Self(currency: currency, organization: organization, details: input.details)
             draft.isDraft = body.optional("draft", .flag, or: false, "Whether the event stays unpublished.")
             return draft
         }
     }
-
-    fileprivate static let nameBytes = 0...4_000
 }
 
-/// An update to an event. Absent members are unchanged, and `null` removes a member.
-struct EventChange: Sendable {
-    let name: String?
-    let description: Change<String>
-    let goal: Change<EventSchemas.Goal>
-    let starts: Change<Instant>
-    let ends: Change<Instant>
-    let timeZone: Change<String>
-    let location: Change<String>
-    let capacity: Change<Int64>
-    let story: Change<String>
-    let slug: Change<String>
-    let suggestedAmounts: Change<[Int64]>
-    let thankYou: Change<String>
-
-    private static let capacities: ClosedRange<Int64> = 1...EventDetails.greatestCapacity
-
-    @Sendable static func read(_ body: inout Body) -> Self {
-        let name = body.change("name", .text(1...200, bytes: EventSchemas.nameBytes))
-        return optionalMembers(of: &body, name: name)
-    }
-
-    fileprivate static func optionalMembers(of body: inout Body, name: String? = nil) -> Self {
-        Self(
-            name: name,
-            description: body.removableChange("description", .text(0...5_000, lines: true, bytes: 0...20_000)),
-            goal: body.removableChange(
-                "goal",
-                .goal,
-                "An integer of minor units, or a money object in the event's currency."
-            ),
-            starts: body.removableChange("startsAt", .time),
-            ends: body.removableChange("endsAt", .time, "Must not be before `startsAt`."),
-            timeZone: body.removableChange(
-                "timeZone",
-                .bytes(1...100, example: "Europe/Berlin"),
-                "An IANA time zone name."
-            ),
-            location: body.removableChange("location", .text(1...500, bytes: 1...2_000)),
-            capacity: body.removableChange("capacity", .integer(capacities)),
-            story: body.removableChange(
-                "story",
-                .text(EventDetails.storyCharacters, lines: true),
-                "Markdown: paragraphs, headings, emphasis, lists, quotations and links. HTML is shown as text."
-            ),
-            slug: body.removableChange(
-                "slug",
-                .text(EventSlug.length),
-                "Normalized to lowercase words and hyphens. It must be free. Former slugs keep working."
-            ),
-            suggestedAmounts: body.removableChange(
-                "suggestedAmounts",
-                .list(of: IntegerRule.amount, 0...EventDetails.suggestedAmountsLimit, unit: "amounts"),
-                "The amounts that the donation form offers."
-            ),
-            thankYou: body.removableChange(
-                "thankYou",
-                .text(EventDetails.thankYouCharacters, lines: true),
-                "Shown to donors after their gift."
-            )
-        )
-    }
-
-    /// - Throws: 422 if the goal's currency differs from the event's.
-    func apply(to event: Event) throws(Problem) -> EventDetails {
-        if case .set(let goal) = goal, let currency = goal.currency, currency != event.currency {
-            throw .invalid([
-                Problem.ValidationError(
-                    place: .pointer("/goal/currency"),
-                    code: "currency-mismatch",
-                    detail: "must be the event's currency, \(event.currency)"
-                )
-            ])
-        }
-        var details = event.details
-        apply(to: &details)
-        return details
-    }
-
-    fileprivate func apply(to details: inout EventDetails) {
-        if let name { details.name = name }
-        description.apply(to: &details.description)
-        goal.map(\.amount).apply(to: &details.goal)
-        starts.apply(to: &details.starts)
-        ends.apply(to: &details.ends)
-        timeZone.apply(to: &details.timeZone)
-        location.apply(to: &details.location)
-        capacity.apply(to: &details.capacity)
-        story.apply(to: &details.story)
-        slug.map(EventSlug.normalized).apply(to: &details.slug)
-        thankYou.apply(to: &details.thankYou)
-        var amounts: [Int64]? = details.suggestedAmounts
-        suggestedAmounts.apply(to: &amounts)
-        details.suggestedAmounts = amounts ?? []
+extension Currency {
+    /// Checks the currency that a request has named with one of an event's amounts.
+    ///
+    /// - Throws: 422 if it is another one.
+    package func require(_ named: Currency?, at pointer: String) throws(Problem) {
+        guard named ?? self != self else { return }
+        let detail = "must be the event's currency, \(self)"
+        throw .invalid([Problem.ValidationError(place: .pointer(pointer), code: "currency-mismatch", detail: detail)])
     }
 }
 
@@ -225,5 +134,3 @@ struct GoalRule: Rule {
         return goal
     }
 }
-
-extension Rule where Self == GoalRule { static var goal: Self { Self() } }

@@ -58,24 +58,15 @@ struct BillingPages: PageGroup {
 
     /// Returns nil if all fields are empty.
     static func optionalDetails(_ form: inout Form) -> BillingDetails? {
-        ["company", "address", "buyerReference"].allSatisfy { form.text($0) == nil } ? nil : details(&form)
+        BillingDetails.fields.formNames.allSatisfy { form.text($0) == nil } ? nil : details(&form)
     }
 
-    /// An invoice must have the buyer's address. The API accepts one without, as it always has.
     static func details(_ form: inout Form) -> BillingDetails {
-        BillingDetails(
-            company: form.optional("company", tr("Company"), SaleRoutes.company),
-            address: form.required("address", tr("Billing address"), SaleRoutes.address),
-            reference: form.optional("buyerReference", tr("Purchase order or reference"), SaleRoutes.reference)
-        )
+        BillingDetails.fields.read(&form, over: BillingDetails())
     }
 
     static func suggesting(_ details: BillingDetails?, in form: Form) -> Form {
-        var form = form
-        form.suggest(details?.company, for: "company")
-        form.suggest(details?.address, for: "address")
-        form.suggest(details?.reference, for: "buyerReference")
-        return form
+        BillingDetails.fields.suggesting(details ?? BillingDetails(), in: form)
     }
 }
 

@@ -60,19 +60,16 @@ struct PromoCodePages: OrganizerPageGroup {
 
     @Sendable private func make(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
+        let fields = PromoCode.fields.without("amountOff", "endsAt")
         let code = try call.read { form in
-            let code = form.required("code", "Code", .text(1...40)).composed
-            if code.contains(where: \.isWhitespace) { form.refuse("code", "Code", "Please enter it without spaces.") }
-            return PromoCode(
-                code,
-                for: event.id,
-                discount: .percent(form.requiredNumber("percent", "Per cent off", 1...100)),
-                budget: form.amount("budget", "Maximum total discount", in: event.currency),
-                ticketLimit: form.number("limit", "Ticket limit", 1...TicketTypeDetails.greatestQuantity)
-            )
+            let code = fields.read(&form, over: .blank(for: event.id), at: event)
+            if form.text("code")?.contains(where: \.isWhitespace) == true {
+                form.refuse("code", "Code", "Please enter it without spaces.")
+            }
+            return code
         }
-        let choice = ["code", "percent", "limit", "budget"].map { JSONInput.string(call.form.text($0) ?? "") }
-        let key = try call.key(for: .createPromoCode.with(event.id), choosing: .array(choice))
+        let choice = fields.fingerprint(of: call.form, released: ["code", "percent", "limit", "budget"])
+        let key = try call.key(for: .createPromoCode.with(event.id), choosing: choice)
         do {
             _ = try await call.runIdempotent {
                 try await platform.tickets.promoCodes.make(code, by: call.user(), once: key) { used in
@@ -80,9 +77,7 @@ struct PromoCodePages: OrganizerPageGroup {
                 }
             }
         } catch let error as DomainError where error.matches(ProblemKind.promoCodeTaken) {
-            var form = call.form.renewed()
-            form.refuse("code", "Code", "The event already has this code.")
-            throw FormRejection(form: form, status: 409)
+            throw call.form.rejecting("code", "Code", "The event already has this code.", status: 409)
         }
         return .redirect("/organize/\(event.id)/codes")
     }
@@ -101,28 +96,17 @@ struct PromoCodePages: OrganizerPageGroup {
     private func find(_ call: PageCall) async throws -> (Event, PromoCodes.Used) {
         let event = try await lookup.event(call).record
         var form = call.form
-        guard let text = form.optional("code", "Code", .text(1...40)) else { throw Problem.notFound() }
+        guard let text = form.optional("code", "Code", PromoCode.codeRule) else { throw Problem.notFound() }
         return (event, try await platform.tickets.promoCodes.code(text, of: event.id, for: call.user()))
     }
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let (event, used) = try await find(call)
-        var form = call.form
-        var isPercent = false
-        switch used.code.discount {
-        case .percent(let percent):
-            form.suggest("\(percent)", for: "percent")
-            isPercent = true
-        case .amount(let amount): form.suggest(MoneyText.plain(Money(amount, used.currency)), for: "amount")
-        }
-        form.suggest(used.code.ticketLimit.map { "\($0)" }, for: "limit")
-        form.suggest(used.code.budget.map { MoneyText.plain(Money($0, used.currency)) }, for: "budget")
-        for name in ["endsAt", "shownEnd"] {
-            form.suggest(LocalTime.text(used.code.ends, in: event.pageTimeZone), for: name)
-        }
+        var form = PromoCode.fields.suggesting(used.code, in: call.form, at: event)
+        form.suggest(LocalTime.text(used.code.ends, in: event.pageTimeZone), for: "shownEnd")
         let view = Editor(
             row: Row(used, at: platform.services.now),
-            isPercent: isPercent,
+            isPercent: used.code.percentOff != nil,
             currency: event.currency.code,
             zone: event.pageTimeZone ?? "UTC",
             shownEnd: form.text("shownEnd") ?? ""
@@ -130,40 +114,24 @@ struct PromoCodePages: OrganizerPageGroup {
         return .page("promo-code-editor", view, title: "Code \(used.code.code): \(event.details.name)", form: form)
     }
 
-    /// Keeps the terms that only the API can set.
+    /// Keeps the code's text, its kind of discount, and the terms that only the API can set.
     private func read(_ form: inout Form, _ known: PromoCode, _ event: Event) -> PromoCode {
-        let discount: PromoCode.Discount
-        switch known.discount {
-        case .percent: discount = .percent(form.requiredNumber("percent", "Per cent off", 1...100))
-        case .amount(let amount):
-            if form.text("amount") == nil { form.refuse("amount", "Amount off", "Please fill this in.") }
-            discount = .amount(form.amount("amount", "Amount off", in: event.currency) ?? amount)
-        }
+        var fields = PromoCode.fields.without("code", known.percentOff == nil ? "percentOff" : "amountOff")
         // A form that was opened before a colleague ended the code must not revive it.
-        let isEndEdited = form.text("endsAt") != form.text("shownEnd")
-        let ends = isEndEdited ? form.time("endsAt", "Valid until", in: event.pageTimeZone ?? "UTC") : known.ends
-        if let starts = known.starts, let ends, ends < starts {
+        if form.text("endsAt") == form.text("shownEnd") { fields = fields.without("endsAt") }
+        let code = fields.read(&form, over: known, at: event)
+        if let starts = code.starts, let ends = code.ends, ends < starts {
             form.refuse("endsAt", "Valid until", "The code would end before it begins.")
         }
-        return PromoCode(
-            known.code,
-            for: event.id,
-            discount: discount,
-            budget: form.amount("budget", "Maximum total discount", in: event.currency),
-            ticketLimit: form.number("limit", "Ticket limit", 1...TicketTypeDetails.greatestQuantity),
-            types: known.types,
-            starts: known.starts,
-            ends: ends
-        )
+        return code
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         let (event, used) = try await find(call)
         let terms = try call.read { read(&$0, used.code, event) }
-        let choice = ["code", "percent", "amount", "limit", "budget", "endsAt"].map {
-            JSONInput.string(call.form.text($0) ?? "")
-        }
-        let key = try call.key(for: .replacePromoCode.with(event.id), choosing: .array(choice))
+        let released = ["code", "percent", "amount", "limit", "budget", "endsAt"]
+        let choice = PromoCode.fields.fingerprint(of: call.form, released: released)
+        let key = try call.key(for: .replacePromoCode.with(event.id), choosing: choice)
         _ = try await call.runIdempotent {
             try await platform.tickets.promoCodes
                 .replace(terms, by: call.user(), once: key, answer: PromoCodeRoutes.changed)

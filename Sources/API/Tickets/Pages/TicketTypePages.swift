@@ -61,10 +61,9 @@ struct TicketTypePages: OrganizerPageGroup {
     }
 
     private func read(_ form: inout Form, _ event: Event, known: TicketTypeDetails? = nil) -> TicketTypeDetails {
-        let name = form.required("name", "Name", .text(1...200))
-        let isFree = form.text("price").map { MoneyText.amount($0, in: event.currency) == 0 } ?? true
-        var details = TicketTypeDetails(name: name, price: 0)
-        if !isFree { details.price = form.amount("price", "Price", in: event.currency) ?? 0 }
+        let fields = known == nil ? TicketTypeInput.fields : TicketTypeInput.changeable
+        let input = known.map { TicketTypeInput(details: $0) } ?? TicketTypeInput()
+        let details = fields.read(&form, over: input, at: event).details
         let step = platform.payments.step(of: event.currency)
         if details.price % step != 0 {
             form.refuse(
@@ -73,24 +72,6 @@ struct TicketTypePages: OrganizerPageGroup {
                 "A card payment must be a multiple of \(MoneyText.exact(Money(step, event.currency)))."
             )
         }
-        let quantities = 0...TicketTypeDetails.greatestQuantity
-        details.admits = known?.admits ?? form.number("admits", "Guests", TicketTypeDetails.admitsRange) ?? 1
-        details.quantity = form.number("quantity", "Quantity", quantities)
-        details.blocked = form.number("blocked", "Tickets set aside", quantities) ?? 0
-        details.placesPerUser =
-            form.number("perUser", "Limit per person", 1...TicketTypeDetails.greatestPlacesPerUser)
-            ?? details.placesPerUser
-        let zone = event.pageTimeZone ?? "UTC"
-        details.saleStarts = form.time("saleStartsAt", "On sale from", in: zone, keeping: known?.saleStarts)
-        details.saleEnds = form.time("saleEndsAt", "On sale until", in: zone, keeping: known?.saleEnds)
-        details.refundableUntil = form.time(
-            "refundableUntil",
-            "Refundable until",
-            in: zone,
-            keeping: known?.refundableUntil
-        )
-        details.isTransferable = form.isTicked("transferable")
-        details.valueReceived = form.amount("valueReceived", "Value received", in: event.currency, allowingZero: true)
         if let quantity = details.quantity, details.blocked > quantity {
             form.refuse("blocked", "Tickets set aside", "There are only \(quantity) tickets of this type.")
         }
@@ -122,7 +103,7 @@ struct TicketTypePages: OrganizerPageGroup {
     @Sendable private func make(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
         let details = try call.read { read(&$0, event) }
-        let key = try call.key(for: .createTicketType.with(event.id), choosing: details.json)
+        let key = try call.key(for: .createTicketType.with(event.id), choosing: details.fingerprint(call.form))
         do {
             _ = try await call.runIdempotent {
                 try await platform.tickets.types.make(of: event.id, by: call.user(), once: key, { _ in details }) {
@@ -149,19 +130,9 @@ struct TicketTypePages: OrganizerPageGroup {
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
         let stored = try await platform.tickets.types.type(call.id("type"), of: event.id)
-        let (details, zone) = (stored.record.details, event.pageTimeZone)
-        var form = call.form
-        form.suggest(details.name, for: "name")
+        let details = stored.record.details
+        var form = TicketTypeInput.changeable.suggesting(TicketTypeInput(details: details), in: call.form, at: event)
         if details.admits > 1 { form.put("\(details.admits)", for: "admits") }
-        form.suggest(MoneyText.plain(stored.record.price), for: "price")
-        form.suggest(details.valueReceived.map { MoneyText.plain(Money($0, event.currency)) }, for: "valueReceived")
-        form.suggest(details.quantity.map { "\($0)" }, for: "quantity")
-        form.suggest(details.blocked == 0 ? nil : "\(details.blocked)", for: "blocked")
-        form.suggest("\(details.placesPerUser)", for: "perUser")
-        form.suggest(LocalTime.text(details.saleStarts, in: zone), for: "saleStartsAt")
-        form.suggest(LocalTime.text(details.saleEnds, in: zone), for: "saleEndsAt")
-        form.suggest(LocalTime.text(details.refundableUntil, in: zone), for: "refundableUntil")
-        if call.request.isRead { form.suggest(details.isTransferable ? "yes" : nil, for: "transferable") }
         return page(event, form, details.name, version: "\(stored.version.rawValue)", button: "Save")
     }
 
@@ -188,13 +159,18 @@ struct TicketTypePages: OrganizerPageGroup {
 }
 
 extension TicketTypeDetails {
-    /// All fields as JSON, for the idempotency fingerprint.
-    fileprivate var json: JSONInput {
+    /// Earlier releases have stored exactly these values. Later fields are added by their declarations.
+    fileprivate func fingerprint(_ form: Form) -> JSONInput {
+        let released = [
+            "name", "transferable", "price", "quantity", "blocked", "perUser", "valueReceived", "admits",
+            "saleStartsAt", "saleEndsAt", "refundableUntil",
+        ]
         let times = [saleStarts, saleEnds, refundableUntil].map { $0.map { JSONInput.string($0.description) } ?? .null }
         let numbers = [price, quantity ?? -1, blocked, placesPerUser, valueReceived, admits > 1 ? -admits : nil]
             .compactMap {
                 $0.map(JSONInput.integer)
             }
-        return .array([.string(name), .bool(isTransferable)] + numbers + times)
+        let values = [.string(name), .bool(isTransferable)] + numbers + times
+        return TicketTypeInput.fields.fingerprint(of: form, released: released, as: values)
     }
 }

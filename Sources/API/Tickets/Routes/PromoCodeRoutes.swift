@@ -1,3 +1,4 @@
+internal import APIFrame
 package import APIKit
 package import APIPlatform
 internal import HTTPTypes
@@ -33,12 +34,13 @@ package struct PromoCodeRoutes: RouteGroup {
                 "Creates a promo code. For organizers of the event.",
                 for: .users(foreign: 404),
                 key: .optional,
-                body: Draft.read,
+                body: PromoCode.fields.read,
                 reply: .recorded(Self.code, statuses: [201]),
                 problems: [ProblemKind.promoCodeTaken]
             ) { call in
                 let event: EventID = try call.id("event")
-                return try await codes.make(call.body.code(for: event), by: call.user(), once: call.key) { code in
+                let terms = call.body.applied(to: .blank(for: event))
+                return try await codes.make(terms, by: call.user(), once: call.key) { code in
                     Self.code.recorded(code, location: "/v1/events/\(event)/promo-codes")
                 }
             },
@@ -48,10 +50,10 @@ package struct PromoCodeRoutes: RouteGroup {
                 details: "A limit or date that is absent is removed, so an ended code is valid again without `endsAt`.",
                 for: .users(foreign: 404),
                 key: .optional,
-                body: Draft.read,
+                body: PromoCode.fields.read,
                 reply: .recorded(Self.code, statuses: [200])
             ) { call in
-                let terms = call.body.code(for: try call.id("event"))
+                let terms = call.body.applied(to: .blank(for: try call.id("event")))
                 return try await codes.replace(terms, by: call.user(), once: call.key, answer: Self.changed)
             },
             Route(
@@ -76,7 +78,7 @@ package struct PromoCodeRoutes: RouteGroup {
     // MARK: Schemas
 
     @Sendable private static func readCode(_ body: inout Body) -> String {
-        body.required("code", .text(1...40)).composed
+        body.required("code", PromoCode.codeRule).composed
     }
 
     @Sendable package static func changed(_ used: PromoCodes.Used) -> RecordedResponse {
@@ -87,11 +89,9 @@ package struct PromoCodeRoutes: RouteGroup {
         "PromoCode",
         [
             .text("code") { $0.code.code },
-            .integer("percentOff", .orAbsent, "Applied per ticket and rounded down.") {
-                if case .percent(let percent) = $0.code.discount { percent } else { nil }
-            },
+            .integer("percentOff", .orAbsent, "Applied per ticket and rounded down.") { $0.code.percentOff },
             .money("amountOff", .orAbsent, "For each ticket, at most its price.") { used in
-                if case .amount(let amount) = used.code.discount { Money(amount, used.currency) } else { nil }
+                used.code.amountOff.map { Money($0, used.currency) }
             },
             .money("budget", .orAbsent) { used in used.code.budget.map { Money($0, used.currency) } },
             .integer("maxTickets", .orAbsent) { $0.code.ticketLimit },
@@ -104,58 +104,6 @@ package struct PromoCodeRoutes: RouteGroup {
             .time("createdAt") { $0.code.made },
         ]
     )
-
-    private struct Draft: Sendable {
-        let code: String
-        let discount: PromoCode.Discount
-        let budget: Int64?
-        let ticketLimit: Int64?
-        let types: [TicketTypeID]
-        let starts: Instant?
-        let ends: Instant?
-
-        private static let percents: ClosedRange<Int64> = 1...100
-        private static let tickets = 1...TicketTypeDetails.greatestQuantity
-
-        @Sendable static func read(_ body: inout Body) -> Self {
-            let code = body.required("code", .text(1...40), "Must not contain spaces.")
-            let percent = body.optional("percentOff", .integer(percents), "Applied per ticket and rounded down.")
-            let amount = body.alternative("amountOff", .amount, "Minor units for each ticket, at most its price.")
-            body.check(
-                (percent == nil) != (amount == nil),
-                at: "percentOff",
-                code: "either-or",
-                "exactly one of percentOff and amountOff is required"
-            )
-            return Self(
-                code: code,
-                discount: percent.map { PromoCode.Discount.percent($0) } ?? .amount(amount ?? 1),
-                budget: body.optional("budget", .amount, "The maximum total discount, in minor units."),
-                ticketLimit: body.optional("maxTickets", .integer(tickets)),
-                types: body.optional(
-                    "ticketTypeIds",
-                    .list(of: .id(), 1...TicketType.limit),
-                    or: [],
-                    "All types if absent."
-                ),
-                starts: body.optional("startsAt", .time),
-                ends: body.optional("endsAt", .time)
-            )
-        }
-
-        func code(for event: EventID) -> PromoCode {
-            PromoCode(
-                code.composed,
-                for: event,
-                discount: discount,
-                budget: budget,
-                ticketLimit: ticketLimit,
-                types: types,
-                starts: starts,
-                ends: ends
-            )
-        }
-    }
 }
 
 extension Endpoint {

@@ -1,3 +1,4 @@
+internal import APIFrame
 package import APIKit
 package import APIPlatform
 
@@ -78,16 +79,8 @@ package struct SaleRoutes: RouteGroup {
         ReservationSchemas.reservation.recorded(order, status: 200)
     }
 
-    static let company = TextRule.text(BillingDetails.companyCharacters)
-    static let address = TextRule.text(BillingDetails.addressCharacters, lines: true)
-    static let reference = TextRule.text(BillingDetails.referenceCharacters)
-
     @Sendable static func billing(_ body: inout Body) -> BillingDetails {
-        BillingDetails(
-            company: body.optional("company", company, "For the invoice and the receipt. Defaults to the buyer."),
-            address: body.optional("address", address, "The postal address on the invoice."),
-            reference: body.optional("buyerReference", reference, "For the invoice, such as a purchase order.")
-        )
+        BillingDetails.fields.read(&body).applied(to: BillingDetails())
     }
 
     @Sendable private static func dueDate(_ body: inout Body) -> Instant? {
@@ -125,6 +118,20 @@ package struct SaleRoutes: RouteGroup {
             .flag("void") { $0.isVoid },
         ]
     )
+}
+
+extension BillingDetails {
+    private static let aboutCompany = "For the invoice and the receipt. Defaults to the buyer."
+    private static let aboutReference = "For the invoice, such as a purchase order."
+
+    /// An invoice must have the buyer's address. The API accepts one without, as it always has.
+    static let fields = InputFields<Self> {
+        InputField("company", \.company, .text(companyCharacters), aboutCompany).inForm(tr("Company"))
+        InputField("address", \.address, .text(addressCharacters, lines: true), "The postal address on the invoice.")
+            .inForm(tr("Billing address"), required: true)
+        InputField("buyerReference", \.reference, .text(referenceCharacters), aboutReference)
+            .inForm(tr("Purchase order or reference"))
+    }
 }
 
 extension Endpoint {

@@ -1,3 +1,4 @@
+internal import APIFrame
 package import APIKit
 internal import APIPlatform
 internal import HTTPTypes
@@ -40,13 +41,14 @@ struct TicketTypeRoutes: RouteGroup {
                 "Creates a ticket type. For organizers of the event.",
                 for: .users(foreign: 403),
                 key: .optional,
-                body: TicketTypeSchemas.Draft.read,
+                body: TicketTypeInput.fields.read,
                 reply: .recorded(TicketTypeSchemas.type, hasVersion: true),
                 problems: [.capacityBelowSold, .eventClosed, Self.tooMany, .upgradeNotFinished]
             ) { call in
                 let event: EventID = try call.id("event")
-                return try await types.make(of: event, by: call.user(), once: call.key, call.body.details(for:)) {
-                    type in
+                let input = call.body.applied(to: TicketTypeInput())
+                let details = { (event: Event) in try input.details(in: event.currency) }
+                return try await types.make(of: event, by: call.user(), once: call.key, details) { type in
                     let location = "/v1/events/\(event)/ticket-types/\(type.id)"
                     return TicketTypeSchemas.type.recorded(RecordResponse(type), location: location)
                 }
@@ -79,17 +81,13 @@ struct TicketTypeRoutes: RouteGroup {
                 "Updates a ticket type. Held places keep their price. For organizers of the event.",
                 for: .users(foreign: 403),
                 hasVersion: true,
-                body: TicketTypeChange.read,
+                body: TicketTypeInput.changeable.readChanges,
                 reply: .stored(TicketTypeSchemas.type.found()),
                 problems: [.capacityBelowSold]
             ) { call in
-                try await types.change(
-                    call.id("type"),
-                    of: call.id("event"),
-                    seen: call.version,
-                    by: call.user(),
-                    call.body.apply
-                )
+                try await types.change(call.id("type"), of: call.id("event"), seen: call.version, by: call.user()) {
+                    try call.body.applied(to: TicketTypeInput(details: $0.details)).details(in: $0.currency)
+                }
             },
         ]
     }

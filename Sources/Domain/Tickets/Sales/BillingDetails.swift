@@ -7,11 +7,11 @@ package struct BillingDetails: Record, Hashable {
     package static let referenceCharacters = 1...100
 
     /// Nil for the buyer in person.
-    package let company: String?
+    package var company: String?
     /// The postal address, with line breaks.
-    package let address: String?
+    package var address: String?
     /// The buyer's own reference, such as a purchase order.
-    package let reference: String?
+    package var reference: String?
     /// How often the buyer has set these details. Each time uses an invoice number.
     var changesByBuyer: UInt64 = 0
     package var unknownFields = UnknownFields()

@@ -1,0 +1,95 @@
+package import APIKit
+package import APIPlatform
+
+/// The inputs of a `Model`. Each is declared once, and serves the JSON bodies that create and change a model, their
+/// schemas, the forms, and the forms' fingerprints:
+///
+///     static let fields = InputFields<PromoCode> {
+///         InputField("maxTickets", \.ticketLimit, .integer(1...1_000)).inForm("Ticket limit", named: "limit")
+///     }
+///
+/// Members and errors are in the order of the declarations.
+package struct InputFields<Model>: Sendable {
+    private var fields: [any AnyInputField<Model>]
+
+    @resultBuilder package enum Builder {
+        package static func buildExpression<R>(_ field: InputField<Model, R>) -> any AnyInputField<Model> { field }
+
+        package static func buildBlock(_ fields: any AnyInputField<Model>...) -> [any AnyInputField<Model>] { fields }
+    }
+
+    package init(@Builder _ fields: () -> [any AnyInputField<Model>]) { self.fields = fields() }
+
+    /// Returns the list without some members. Reading it leaves their properties unchanged.
+    package func without(_ names: String...) -> Self {
+        precondition(names.allSatisfy(fields.map(\.name).contains), "one of \(names) is not a field")
+        var list = self
+        list.fields.removeAll { names.contains($0.name) }
+        return list
+    }
+
+    /// Returns the list with only these descriptions. What an absent member means does not hold for a patch.
+    package func described(as descriptions: [String: String]) -> Self {
+        var list = self
+        for index in fields.indices { list.fields[index].about = descriptions[fields[index].name] ?? "" }
+        return list
+    }
+
+    // MARK: JSON
+
+    /// Reads a whole model. Absent members get their defaults.
+    @Sendable package func read(_ body: inout Body) -> FieldValues<Model> {
+        var values = FieldValues<Model>()
+        for field in fields { field.read(&body, into: &values) }
+        return values
+    }
+
+    /// Reads a merge patch (RFC 7396). Absent members are unchanged, and `null` removes a member.
+    @Sendable package func readChanges(_ body: inout Body) -> FieldValues<Model> {
+        var values = FieldValues<Model>()
+        for field in fields { field.readChange(&body, into: &values) }
+        return values
+    }
+
+    // MARK: Forms
+
+    package var formNames: [String] { fields.compactMap(\.formName) }
+
+    /// Returns `model` with the form's values. Empty fields get their defaults.
+    package func read(_ form: inout Form, over model: Model, at event: Event? = nil) -> Model {
+        var model = model
+        for field in fields { field.read(&form, into: &model, at: event) }
+        return model
+    }
+
+    /// Returns the form with a model's values in the fields that the user has not sent.
+    package func suggesting(_ model: Model, in form: Form, at event: Event? = nil) -> Form {
+        var form = form
+        for field in fields { field.suggest(model, in: &form, at: event) }
+        return form
+    }
+
+    /// Returns the fingerprint of a form whose requests earlier releases have stored. Other forms use
+    /// ``PageCall/formKey(for:)``. A later field counts only if it is filled in, so adding one changes no stored key.
+    ///
+    /// - Parameters:
+    ///   - released: The form fields of those releases. The list must never change.
+    ///   - values: What they stored for these fields, if not their texts.
+    package func fingerprint(of form: Form, released: [String], as values: [JSONInput]? = nil) -> JSONInput {
+        let later = formNames.filter { !released.contains($0) }.sorted()
+        let filled = later.compactMap { name in form.text(name).map { JSONInput.array([.string(name), .string($0)]) } }
+        return .array((values ?? released.map { .string(form.text($0) ?? "") }) + filled)
+    }
+}
+
+/// The valid members of a body, before the model that they apply to is known.
+package struct FieldValues<Model>: Sendable {
+    var assignments: [@Sendable (inout Model) -> Void] = []
+    var given: [String] = []
+
+    package func applied(to model: Model) -> Model {
+        var model = model
+        for assign in assignments { assign(&model) }
+        return model
+    }
+}
