@@ -5,7 +5,7 @@ package import APIPlatform
 /// schemas, the forms, and the forms' fingerprints:
 ///
 ///     static let fields = InputFields<PromoCode> {
-///         InputField("maxTickets", \.ticketLimit, .integer(1...1_000)).inForm("Ticket limit", named: "limit")
+///         InputField("maxTickets", \.ticketLimit, .integer(limits)).inForm("Ticket limit", named: "limit")
 ///     }
 ///
 /// Members and errors are in the order of the declarations.

@@ -28,7 +28,7 @@ struct EventInput: Sendable {
         InputField("endsAt", \.details.ends, .time, "Must not be before `startsAt`.")
         InputField("timeZone", \.details.timeZone, zone, "An IANA time zone name.")
         InputField("location", \.details.location, .text(1...500, bytes: 1...2_000))
-        InputField("capacity", \.details.capacity, .integer(1...EventDetails.greatestCapacity))
+        InputField("capacity", \.details.capacity, IntegerRule.integer(1...EventDetails.greatestCapacity))
         InputField("story", \.details.story, .text(EventDetails.storyCharacters, lines: true), aboutStory)
         InputField("slug", \.details.slug, .text(EventSlug.length), aboutSlug).normalized(EventSlug.normalized)
         InputField("suggestedAmounts", \.suggestedAmounts, amounts, "The amounts that the donation form offers.")

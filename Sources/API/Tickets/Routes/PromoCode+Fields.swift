@@ -7,13 +7,13 @@ extension PromoCode {
 
     static let fields = InputFields<PromoCode> {
         InputField(required: "code", \.code, codeRule, "Must not contain spaces.").normalized(\.composed).inForm("Code")
-        InputField("percentOff", \.percentOff, .integer(1...100), "Applied per ticket and rounded down.")
+        InputField("percentOff", \.percentOff, IntegerRule.integer(1...100), "Applied per ticket and rounded down.")
             .inForm("Per cent off", named: "percent", required: true)
         InputField("amountOff", \.amountOff, .money, "Minor units for each ticket, at most its price.")
             .instead(of: "percentOff").inForm("Amount off", named: "amount", required: true)
         InputField("budget", \.budget, .money, "The maximum total discount, in minor units.")
             .inForm("Maximum total discount")
-        InputField("maxTickets", \.ticketLimit, .integer(1...TicketTypeDetails.greatestQuantity))
+        InputField("maxTickets", \.ticketLimit, IntegerRule.integer(1...TicketTypeDetails.greatestQuantity))
             .inForm("Ticket limit", named: "limit")
         InputField("ticketTypeIds", \.types, .list(of: .id(), 1...TicketType.limit), or: [], "All types if absent.")
         InputField("startsAt", \.starts, .time)
