@@ -43,7 +43,7 @@ class ReceiptingPostgreSQL(PostgreSQL):  # type: ignore[misc]
             """select (select count(*) from donations) - (select count(*) from receipts),
             (select count(*) from donations) - (select count(*) from notifications),
             (select count(*) from (select from receipts group by organizer having max(number) <> count(*)) gaps),
-            (select count(*) from (select wallet, cause from donations except select donor, organizer from donors) gifts)
+            (select count(*) from (select wallet, cause from donations except select donor, organizer from donors) gift)
             """,
         )
         return str(super().breach()) if missing == "0|0|0|0" else f"PostgreSQL's jobs: {missing}"

@@ -71,7 +71,7 @@ def describe(costs: list[Cost]) -> str:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--binaries", default=str(peers.ROOT / ".build/release"), help="directory with gala and galactl")
+    parser.add_argument("--binaries", default=str(peers.ROOT / ".build/release"), help="directory with the programs")
     parser.add_argument("--sizes", type=donations.numbers, default="100,1000,10000", help="numbers of events")
     parser.add_argument("--rounds", type=int, default=3, help="measurements of each search and size")
     parser.add_argument("--seconds", type=float, default=0.5, help="duration of each measurement")
