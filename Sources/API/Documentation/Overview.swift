@@ -62,7 +62,7 @@ enum Overview {
                 Choose a new `Idempotency-Key` of 1 to \(RequestKey.keyBytesLimit) bytes for each action, and reuse \
                 it for every retry. The request then takes effect once, and each retry gets the original response \
                 with `Idempotent-Replayed: true`. A key is scoped to the caller and the route, and is kept for at \
-                least 24 hours. Reusing it with a different body fails with `idempotency-key-reused`. Routes that \
+                least 48 hours. Reusing it with a different body fails with `idempotency-key-reused`. Routes that \
                 move money require a key.
                 """
         ),
