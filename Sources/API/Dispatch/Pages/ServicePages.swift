@@ -61,7 +61,7 @@ struct ServicePages: DispatchPageGroup {
     }
 
     @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
-        let desk = try await DispatchDesk(.services, call, platform)
+        _ = try await DispatchDesk(.services, call, platform)
         var form = call.form
         ServiceForm.suggest(nil, in: &form)
         let view = Editor(
