@@ -83,7 +83,7 @@ def test_the_checklist_leads_to_the_first_gift(host: Host) -> None:
     expected |= {"operator-login", "staff-logins"}
     check(warned == expected, "with --strict it fails, and names the missing steps", output)
     listed = {each["name"] for each in cluster.operator.must("GET", "/v1/cluster/checks")["checks"]}
-    check(not listed & {"operator-login", "staff-logins"}, "an earlier release's doctor does not see the advice", listed)
+    check(not listed & {"operator-login", "staff-logins"}, "an earlier release's doctor sees no advice", listed)
     cluster.kill()
 
     sandbox = Sandbox(host, api_key="sk_live_trial")
