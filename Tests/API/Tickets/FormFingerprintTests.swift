@@ -30,7 +30,7 @@ import Testing
             key: attempt + "." + Base64.encodeForAddresses(Array(digest.prefix(9))),
             fingerprint: digest
         )
-        return try await world.get(OutcomeURL.path(key)).status == 200
+        return try await world.get(OutcomeURL.path(key)).json["status"].string == "completed"
     }
 
     @Test func promoCodesKeepTheirFingerprints() async throws {
