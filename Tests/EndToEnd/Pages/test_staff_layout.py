@@ -4,6 +4,7 @@ import datetime
 
 import pytest
 from Crawl.crawler import route_at
+from harness import wait_for
 
 from .dispatch import Agency, social_post
 from .sample import moment
@@ -17,15 +18,14 @@ FIRST_ROW = "main :is(.records > li, .records > tbody > tr):visible"
 # Any other page of the sidebar must show a row.
 NO_LISTS = {
     *("/events/*", "/events/*/door", "/support/new", "/organize/*"),
-    *(f"/organize/*/{page}" for page in ("analytics", "edit", "share", "story")),
-    *(f"/organizations/*/{page}" for page in ("home-page", "notifications", "profile", "receipt-settings")),
+    *(f"/organize/*/{page}" for page in ("analytics", "edit", "money", "share", "story")),
+    *(f"/organizations/*/{page}" for page in ("home-page", "notifications", "profile")),
     *(f"/organizations/*/{page}" for page in ("books/codes", "books/first-day", "offline-gifts/new")),
     *("/meetings/*", "/meetings/*/edit", "/meetings/*/notes"),
     *(f"/console/{page}" for page in ("cluster", "mail-test", "meetings", "namespaces/*", "personal-data", "site")),
 }
 # The sample has no row for these, since one needs a failure or an external service. They are measured if they have one.
 EMPTY_LISTS = {
-    *("/organizations/*/books/payouts", "/organize/*/waitlist"),
     *(f"/console/{page}" for page in ("debts", "guest-refunds", "jobs", "reconciliation", "test-money")),
     *("/console/dispatch/orders", "/console/moderation/organizations"),
 }
@@ -35,11 +35,13 @@ def seed_organization(s):
     """Gives the sample's organization a record of each kind."""
     fay, api, own = s.fay, f"/v1/organizations/{s.organization}", {"organizationId": s.organization}
     today = str(datetime.datetime.now(datetime.UTC).date())
+    fay.must("PUT", f"{api}/profile", {"address": "4 Mill Lane\nBath BA1 1AA", "registrationNumber": "1123456"})
     fay.must("PUT", f"{api}/receipt-settings", {"country": "GB"})
     cause = fay.post("/v1/events", own | {"name": "Winter coats", "currency": "GBP"})["id"]
     cheque = {"eventId": cause, "amount": 25_000, "date": today, "method": "cheque", "donor": {"name": "Grace Okafor"}}
-    deposited, _ = (fay.post(f"{api}/offline-gifts", cheque)["id"] for _ in range(2))
+    deposited, excluded = (fay.post(f"{api}/offline-gifts", cheque)["id"] for _ in range(2))
     fay.post(f"{api}/deposits", {"date": today, "giftIds": [deposited]})
+    fay.must("PUT", f"{api}/gift-aid/exclusions/{excluded}")
     file, csv = b"name,amount,date\nBo Birch,10,2020-01-01\n", {"Content-Type": "text/csv"}
     fay.must("POST", f"{api}/imports?eventId={cause}", file, key="layout", headers=csv)
     gift = {"allocations": [{"eventId": cause, "amount": 10_000}], "currency": "GBP"}
@@ -55,8 +57,22 @@ def seed_organization(s):
     fay.post("/v1/report-schedules", own | timing | {"report": query, "format": "pdf", "recipients": [fay.id]})
 
 
+def seed_correspondence(s):
+    """The year end opens at the last year, so that one needs a gift."""
+    api, year = f"/v1/organizations/{s.organization}", datetime.datetime.now(datetime.UTC).year - 1
+    cheque = {"eventId": s.well, "amount": 5_000, "date": f"{year}-07-01", "method": "cheque"}
+    s.fay.post(f"{api}/offline-gifts", cheque | {"donor": {"name": "Otto Lind"}})
+    s.fay.post(f"{api}/year-end", {"task": "check", "year": year})
+    wait_for(lambda: s.fay.get(f"{api}/year-end?year={year}")["status"] == "finished", "the year is checked")
+    s.cluster.operator.must("POST", f"{api}/approve")
+    s.fay.post(f"{api}/messages", {"audience": "donors", "subject": "The well is dug", "text": "Thank you."})
+
+
 def seed_dinner(s):
     api = f"/v1/events/{s.table}"
+    s.fay.post(f"{api}/pledges", {"sponsor": "The corner bakery", "limit": 100_000})
+    s.fay.post(f"{api}/tables", {"tables": [{"number": 1, "size": 10}]})
+    s.ada.post(f"{api}/waitlist", {"ticketTypeId": s.supporter, "quantity": 1})
     s.ada.give(s.table, 1_000)
     s.fay.post(f"{api}/payouts", {"from": "gifts", "amount": 1_000, "bankAccount": "DE89370400440532013000"})
     s.fay.must("PUT", f"{api}/ticket-questions", {"questions": [{"label": "Meal"}]})
@@ -118,6 +134,7 @@ def finding(page, route):
 def test_every_staff_list_shows_its_first_row_on_a_phone(scene):
     s = scene.sample
     seed_organization(s)
+    seed_correspondence(s)
     seed_dinner(s)
     seed_console(s)
     seed_helpers(s)
