@@ -3,7 +3,8 @@ package import DomainCore
 /// The balance of an order whose money is outside the ledger. All amounts are in minor units.
 ///
 /// A refund that lowers the price first covers any excess and what was paid for cancelled places. The balance
-/// therefore does not depend on whether staff cancel a place before or after they record its refund.
+/// therefore does not depend on whether staff cancel a place before or after they record its refund. An excess that
+/// arrives after the refund does not take its discount back.
 extension Reservation {
     /// The amount that is still to pay or, for a cancelled order, that was still to pay.
     package var outstanding: Int64 {
@@ -35,6 +36,17 @@ extension Reservation {
         return wholePrice(withRemainingPart: remainingPart(of: agreed) + difference)
     }
 
+    /// Lets the growth of the refunds that lower the price cover the excess that there is now.
+    mutating func coverExcess(since old: Reservation) {
+        guard var order = staffOrder else { return }
+        let unpaid = price.amount - order.credited
+        let refunded = max(0, order.waived - (old.staffOrder?.waived ?? 0))
+        order.cancelledUnpaid -= min(refunded, max(0, order.cancelledUnpaid - unpaid))
+        // The excess may have been corrected, or have bounced.
+        order.cancelledUnpaid = max(order.cancelledUnpaid, min(0, unpaid))
+        staffOrder = order
+    }
+
     private func remainingPart(of whole: Int64) -> Int64 {
         Int64(Int128(whole) * Int128(billedPlaces) / Int128(places))
     }
@@ -56,6 +68,6 @@ extension Reservation {
     /// What can go back without making the remaining places cheaper. A later bounce does not reduce it.
     private var paidBeyondRemainingPlaces: Int64 {
         guard let order = staffOrder else { return 0 }
-        return max(0, max(price.amount - order.cancelledUnpaid, order.credited) - priceOfRemainingPlaces)
+        return max(0, price.amount - order.cancelledUnpaid - priceOfRemainingPlaces)
     }
 }

@@ -46,7 +46,8 @@ package struct StaffOrder: Record, Hashable {
     /// The refunds that are due again, and those that lower the price. Both belong to feature level 6.
     private var dueAgain: Int64 = 0
     private(set) var waived: Int64 = 0
-    /// The part of the cancelled places' price that was unpaid when they were cancelled. Belongs to feature level 6.
+    /// The part of the cancelled places' price that was unpaid when they were cancelled, less the later excess that
+    /// ``waived`` has returned. It may be negative. Belongs to feature level 6.
     var cancelledUnpaid: Int64 = 0
     package var unknownFields = UnknownFields()
 

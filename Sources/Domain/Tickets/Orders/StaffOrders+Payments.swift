@@ -144,6 +144,7 @@ extension StaffOrders {
             let price = all.filter { $0.payment.status != .removed }.compactMap(\.agreedPrice).last ?? before.listPrice
             order.staffOrder?.price = price > 0 ? price : nil
         }
+        order.coverExcess(since: before)
         if order.isUnpaid, order.staffOrder?.payBy == nil {
             order.staffOrder?.payBy = try await txn.now().advanced(by: Self.usualTerm)
         }

@@ -37,7 +37,7 @@ package struct Sale: Sendable {
     /// Returns the offline money that staff must give back, because places were cancelled or too much has arrived.
     package func dueBack(at event: Event) -> Money {
         guard reservation.paidOffline != nil else { return .zero(reservation.currency) }
-        let earned = reservation.isDueBack(at: event) || !reservation.isSold ? 0 : reservation.priceOfRemainingPlaces
+        let earned = reservation.isDueBack(at: event) || !reservation.isSold ? 0 : reservation.netPrice.amount
         return Money(max(0, paid.amount - returned.amount - earned), reservation.currency)
     }
 

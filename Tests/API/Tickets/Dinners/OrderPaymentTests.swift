@@ -261,6 +261,17 @@ import Testing
         }
     }
 
+    @Test func aLaterExcessKeepsADiscount() async throws {
+        try await DinnerScene.run { scene in
+            let party = try await scene.add("Hugh", scene.seat, DinnerScene.cheque)
+            try await scene.change(party.id, "refunds", #"{"amount": 2000, "date": "2020-01-02"}"#)
+            let again = #"{"method": "transfer", "date": "2020-01-03", "amount": 12000, "allowExcess": true}"#
+            try await scene.must(.post, party.path + "/offline-payment", again)
+            expect(try await scene.dueBack().sorted() == [0, 12_000])
+            expect(try await scene.pageText(of: party).contains("Total $100.00"))
+        }
+    }
+
     @Test func aRefundStaysDueAgainWhenItsDayIsCorrected() async throws {
         try await DinnerScene.run { scene in
             let party = try await scene.add("Vera", scene.seat, Self.byInvoice)
