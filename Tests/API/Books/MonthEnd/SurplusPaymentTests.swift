@@ -80,7 +80,8 @@ import Testing
 
 extension TreasurerScene {
     fileprivate func sum(_ value: String, of table: String) async throws -> Int? {
-        let body = #"{"organizationId": "\#(organization)", "query": "select sum(\#(value)) from \#(table)"}"#
+        let body =
+            #"{"organizationId": "\#(organization)", "query": "select sum(\#(value)) from \#(table) group by currency"}"#
         return try await json(.post, "/v1/queries", body)["rows"][0][0].int
     }
 }

@@ -365,7 +365,10 @@ import Testing
                 let body = #"{"method": "cheque", "date": "\#(date)", "amount": \#(amount)}"#
                 try await scene.post(order + "/offline-payment", body)
             }
-            try await scene.world.get(order + "/receipt").pdfText.expect(has: "2025", "2,000.00", "2026", "$400.00")
+            try await scene.world.get(order + "/receipt").pdfText.expect(
+                has: "15 December 2025, 2,000.00",
+                "20 January 2026, 400.00"
+            )
         }
     }
 
