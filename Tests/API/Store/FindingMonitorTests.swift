@@ -70,7 +70,8 @@ import Testing
     @Test func eachDeclaredIncidentIsSentOnceAndEnds() async throws {
         try await Scene.run { scene, monitors async throws in
             let rules = CheckCatalog.rules
-            let all = rules.flatMap(\.checks) + CheckCatalog.advice + CheckCatalog.reportedElsewhere
+            let others = CheckCatalog.advice + CheckCatalog.newSettings + CheckCatalog.reportedElsewhere
+            let all = rules.flatMap(\.checks) + others
             let shared = rules.filter { $0.scope == .cluster }.flatMap(\.checks)
             let names: [UInt64: [String]] = [1: shared, 2: all]
             await scene.play(names.mapValues { $0.map { SetupCheck($0, .failed, "broken") } }, rounds: 70, on: monitors)

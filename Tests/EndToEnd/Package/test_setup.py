@@ -360,6 +360,8 @@ def check_service_keys(machine):
     for key in keys():
         do(machine, f"galactl api-key revoke {key['id']}")
     check(not any(map(succeeds, units)), "a revoked key stops its service")
+    doctor = machine.call("galactl doctor --strict")
+    check(doctor.returncode == 1 and doctor.stdout.count("refuses the API key") == 2, "and doctor says so", doctor)
     do(machine, "mv /etc/gala/verify/api-key /etc/gala/verify/revoked")
     check(succeeds("gala-verify"), "without a key, as after an upgrade, the operator's account is used")
     check("service-keys: gala-verify.timer" in machine.call("galactl doctor").stdout, "and doctor advises a key")

@@ -68,19 +68,32 @@ struct Doctor: AsyncParsableCommand {
             if views.isEmpty { return findings }
             findings += compareTimeZones(in: findings)
             let waiting = await cluster.pendingWork().lines
+            let keys = await serviceKeys(areCheckable: findings.allSatisfy(\.isGood))
             return findings + compare(views) + waiting.map { Finding(subject: "jobs", isGood: false, text: $0) }
-                + merged(setup, nodeCount: views.count) + serviceKeyAdvice
+                + merged(setup, nodeCount: views.count) + keys
         }
     }
 
     /// The nodes cannot tell which credentials this machine's services have.
-    private var serviceKeyAdvice: [Finding] {
+    ///
+    /// - Parameter areCheckable: Checking a key needs the store, and would only wait during an outage.
+    private func serviceKeys(areCheckable: Bool) async -> [Finding] {
         guard connection.endpoint == nil, let credentials = Credentials.find(),
-            credentials.path == Installation.credentialsFile, credentials.password != nil
+            credentials.path == Installation.credentialsFile
         else { return [] }
-        return ServiceKey.all.compactMap { $0.advice(for: Installation()) }.map {
-            Finding(subject: "this machine", isGood: true, text: "service-keys: " + $0, isWarning: true, isAdvice: true)
+        func warning(_ text: String, isAdvice: Bool) -> Finding {
+            let text = "service-keys: " + text
+            return Finding(subject: "this machine", isGood: true, text: text, isWarning: true, isAdvice: isAdvice)
         }
+        var findings: [Finding] = []
+        for key in ServiceKey.all {
+            if credentials.password != nil, let text = key.advice(for: Installation()) {
+                findings.append(warning(text, isAdvice: true))
+            } else if areCheckable, let text = await key.refusal(for: Installation()) {
+                findings.append(warning(text, isAdvice: false))
+            }
+        }
+        return findings
     }
 
     func run() async throws {

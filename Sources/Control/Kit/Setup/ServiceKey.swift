@@ -29,8 +29,21 @@ struct ServiceKey {
 
     /// Returns nil unless a service runs with the operator's account.
     func advice(for installation: Installation) -> String? {
-        guard !installation.exists(file), let unit = units.first(where: installation.isRunning) else { return nil }
+        guard !installation.exists(file), let unit = enabledUnit(installation) else { return nil }
         return "\(unit) has no API key in \(file): run galactl setup, once the upgrade is finalized"
+    }
+
+    /// Returns nil unless the cluster refuses a service's key. No node notices a verification that does not start.
+    func refusal(for installation: Installation) async -> String? {
+        guard installation.exists(file), let unit = enabledUnit(installation),
+            (try? await isAccepted(installation)) == false
+        else { return nil }
+        return "\(unit) cannot work, because the cluster refuses the API key in \(file): run galactl setup"
+    }
+
+    /// A follower whose key is refused keeps restarting, so it may not be active.
+    private func enabledUnit(_ installation: Installation) -> String? {
+        units.first { installation.execute(["systemctl", "is-enabled", $0]).succeeded }
     }
 
     private func isAccepted(_ installation: Installation) async throws -> Bool {
