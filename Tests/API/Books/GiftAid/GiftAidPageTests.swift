@@ -87,7 +87,7 @@ import Testing
             claim.text.expect(has: "Claim 1", "£50.00", "01/03/26", "Leave it blank", lacks: "£9.00")
             try await browser.open(claim.address + "/schedule.csv").html.expect(has: "Berta,Benz,3 Ring,BA1 1AA")
 
-            declaration.html.expect(has: #"value="Berta""#, #"value="3 Ring""#, #"value="BA1 1AA""#)
+            declaration.html.expect(has: #"value="Berta""#, #"value="3 Ring""#, #"value="ba1 1aa""#)
             try await browser.send(declaration.form(), Self.home.merging(["street": "4 Ring"]) { $1 }).text.expect(
                 has: "Corrected by staff",
                 "3 Ring"
