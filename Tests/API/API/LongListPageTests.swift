@@ -53,7 +53,7 @@ import Testing
             try await api.pass(seconds: 12 * 86_400)
             let mia = try await browser("mia", api)
             let first = try await mia.open("/report-schedules/\(id)")
-            let link = try #require(first.html.firstMatch(of: /href="([^"]*)">Earlier reports/)?.1)
+            let link = try #require(first.html.firstMatch(of: /href="([^"]*)">More<\/a><\/p>/)?.1)
             let second = try await mia.open(Browser.unescaped(String(link)))
             #expect([first, second].map { $0.text.ranges(of: "CSV, scheduled").count } == [10, 2])
         }
