@@ -15,6 +15,7 @@ from harness import Cluster, Sandbox, check, say, wait_for
 from Pages.audit import AuditedScene
 from Pages.sample import Person
 from Pages.steps import PHONE
+from Pages.test_staff_layout import finding
 from Receipts.charities import CARD, NODE_SETTINGS, SETTINGS
 from Receipts.test_countries import scribble
 
@@ -139,6 +140,7 @@ def do_the_year_end(scene, tess, charity):
     look("unchecked", "The check sends nothing")
     act(tess.press, "Check what donors lack")
     look("checked", f"Still waiting: {DONORS} of {DONORS} donors", "No statement yet", "Gifts in the books")
+    assert finding(tess.page, "the year end") is None
     assert charity.statements() == [], "the check has issued something"
     began = time.monotonic()
     act(tess.press, "Issue and send what is lacking")
@@ -146,6 +148,7 @@ def do_the_year_end(scene, tess, charity):
     wait_for(lambda: charity.owner.get(charity.api + "/year-end")["status"] == "finished", "all is issued", 240)
     say(f"issued and sent in {time.monotonic() - began:.0f} s")
     look("issued", f"{DONORS - BY_POST} emailed", f"Still waiting: {BY_POST} of {DONORS} donors", "Ready to print")
+    assert finding(tess.page, "the year end") is None
     began = time.monotonic()
     actions.append(f"Print the {BY_POST} letters")
     letters = tess.context.request.get(tess.page.get_by_role("link", name=actions[-1]).get_attribute("href")).body()
