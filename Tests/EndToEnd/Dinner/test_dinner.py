@@ -229,13 +229,14 @@ def add_guests(scene, dinner, olga):
 
 
 def refund_and_replace(scene, dinner, olga):
+    olga.follow("Show all guests")
     open_guest(olga, "Rita Roe")
     olga.follow("Refund or cancel")
     scene.inspect(olga, "dinner-refund")
     olga.press("Refund")
     dinner.money["tickets", "online"] -= SEAT
     old = mailed(scene.cluster, address("John"), EVENT)
-    olga.navigate("Guests", "Seating")
+    olga.navigate("Seating")
     olga.fill("How many", "6")
     olga.press("Save the tables")
     with at_most(len(SEATS) + 1, olga, "twelve parties seated with one save"):
@@ -399,14 +400,6 @@ def check_figures(scene, dinner, screen, olga):
     check(len(rows) == 60 and column(rows, "Price") == tickets, "the guests' export has the ticket income")
 
     olga.navigate("Money")
-    for report, expected in (("sales", tickets), ("donations", gifts)):
-        olga.navigate("Reports")
-        olga.select(olga.page.get_by_label("Report", exact=True), report)
-        olga.press("Create the report")
-        rows = download(olga, olga.follow, "Download CSV")
-        check(column(rows, "amount") - column(rows, "returned") == expected, f"the report of {report} has {expected}")
-
-    olga.navigate("Books")
     olga.unfold(olga.page.locator(".overflow > summary"))
     sums = collections.Counter()
     for row in download(olga, olga.press, "Export as CSV"):
@@ -420,6 +413,13 @@ def check_figures(scene, dinner, screen, olga):
     in_ledger = sum(balance[account]["available"] for account in ("gifts", "sales"))
     charged = sum(scene.cluster.sandbox.charges().values()) - SEAT * 100
     check(in_ledger == online * 100 == charged, "the ledger and the gateway agree")
+
+    for report, expected in (("sales", tickets), ("donations", gifts)):
+        olga.navigate("Reports")
+        olga.select(olga.page.get_by_label("Report", exact=True), report)
+        olga.press("Create the report")
+        rows = download(olga, olga.follow, "Download CSV")
+        check(column(rows, "amount") - column(rows, "returned") == expected, f"the report of {report} has {expected}")
 
 
 def check_mail(cluster):
