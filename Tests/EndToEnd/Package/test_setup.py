@@ -269,7 +269,7 @@ def test_one_server(own_host, base, package):
         findings = json.loads(do(machine, "galactl doctor --output json"))
         warnings = [finding["text"] for finding in findings if finding["isWarning"]]
         check([text.split(":")[0] for text in warnings] == ["site-owner"], "only the legal texts are left", warnings)
-        keys = json.loads(do(machine, "galactl api-key list --output json"))
+        keys = json.loads(do(machine, "galactl api-key list --output json"))["items"]
         check(len(keys) == 2, "the services' keys are carried over", keys)
         expect_backups(machine, "/srv/backups")
         machine.stop()
@@ -353,7 +353,7 @@ def check_service_keys(machine):
         return machine.call(f"systemctl reset-failed {unit}; systemctl start {unit}").returncode == 0
 
     def keys():
-        return json.loads(do(machine, "galactl api-key list --output json"))
+        return json.loads(do(machine, "galactl api-key list --output json"))["items"]
 
     units = ("gala-verify", "gala-backup")
     check(sorted(key["scopes"] for key in keys()) == [["backup"], ["cluster"]], "repetitions have added no key", keys())
