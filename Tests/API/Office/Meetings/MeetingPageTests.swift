@@ -30,7 +30,7 @@ import Testing
                 unknown.status == 422 && unknown.text.contains("“nobody” is neither a username nor an email address")
             )
             let invited = try await ada.send(unknown.form(), ["people": "Gus Grey <gus@example.org>"])
-            #expect(invited.text.contains("Gus Grey No answer gus@example.org"), "\(invited.text)")
+            #expect(invited.text.contains("Gus Grey gus@example.org No answer"), "\(invited.text)")
 
             let link = "/rsvps/" + (try await site.invitationToken(of: "gus@example.org"))
             let invitation = try await gus.open(link)

@@ -69,13 +69,16 @@ import Testing
             let past = try await browser.send(editor.form(), ["start": "2020-01-01T08:00", "repeat": "once"])
             #expect(past.status == 422 && past.text.contains("This time has passed"))
             let made = try await browser.send(editor.form(), ["timeZone": "Europe/Berlin"])
-            #expect(made.text.contains("Messages Active") && made.text.contains("Tuesday 1 July, 8 am"), "\(made.text)")
+            #expect(
+                made.text.contains("Active Every month") && made.text.contains("Tuesday 1 July, 8 am"),
+                "\(made.text)"
+            )
             #expect(made.text.contains("Recipients: Name of fay"))
 
             let edited = try await browser.send(browser.open(made.address + "/edit").form(), ["format": "json"])
             #expect(edited.text.contains("Format JSON") && edited.text.contains("Tuesday 1 July, 8 am"))
             let paused = try await browser.send(edited.form(), ["step": "pause"])
-            #expect(paused.text.contains("Messages Paused"))
+            #expect(paused.text.contains("Paused Every month"))
             _ = try await browser.send(paused.form(), ["step": "resume"])
             server.backend.advance(by: .seconds(16 * 86_400))
             try await client.runReportJobs()
@@ -92,7 +95,7 @@ import Testing
             expect(try await browser.send(stale.form(), ["step": "save"]).status == 200)
             expect(try await browser.send(saved, ["step": "delete"]).status == 409)
             expect(try await browser.send(made.form(), ["step": "delete"]).address == reports + "/schedules")
-            expect(try await browser.send(saved, ["step": "delete"]).text.contains("Saved There are none yet."))
+            expect(try await browser.send(saved, ["step": "delete"]).text.contains("New query There are none yet."))
         }
     }
 }
