@@ -461,7 +461,7 @@ def test_a_dinner_of_sixty_from_the_first_table_to_the_last_cheque(scene, cluste
     for person in (dinner.owner, *dinner.clerks):
         sign_in(scene, person)
     olga, screen = scene.visitor(dinner.owner, width=PHONE), scene.visitor(dinner.owner)
-    with olga, screen, at_most(117, olga, "the organizer's whole dinner, on a phone"):
+    with olga, screen, at_most(114, olga, "the organizer's whole dinner, on a phone"):
         open_event(olga)
         offer_tables(olga)
         host_a_table(scene, dinner)
