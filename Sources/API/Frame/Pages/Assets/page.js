@@ -242,9 +242,14 @@ for (const all of document.querySelectorAll("[data-select-all]")) {
 document.addEventListener("click", ({ target }) => {
   for (const menu of document.querySelectorAll(".overflow[open]")) menu.open = menu.contains(target);
 });
-document.addEventListener("keydown", ({ key, target }) => {
-  const menu = key === "Escape" && target.closest(".overflow[open], .sidebar[open]");
+function closeMenu(menu) {
   if (!menu) return;
   menu.open = false;
   menu.querySelector("summary").focus();
+}
+document.addEventListener("keydown", ({ key, target }) => {
+  if (key === "Escape") closeMenu(target.closest(".overflow[open], .sidebar[open]"));
 });
+// A download does not leave the page, which its menu would go on covering.
+document.addEventListener("click", ({ target }) => closeMenu(target.closest("a")?.closest(".overflow")));
+document.addEventListener("submit", ({ target }) => closeMenu(target.closest("form:not([method=post])")?.closest(".overflow")));
