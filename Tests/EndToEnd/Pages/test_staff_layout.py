@@ -164,8 +164,8 @@ def test_the_staff_menu_works_by_keyboard(scene, script):
         assert team.is_visible(), "Enter does not open the menu"
         owner.page.keyboard.press("Escape" if script else "Enter")
         assert not team.is_visible(), "the menu does not close"
-        for link in ("Team", "Activity"):
+        for link, current in (("Team", "Members"), ("Activity", "Activity")):
             with owner.page.expect_navigation():
                 owner.navigate(link)
             assert owner.heading() == link
-            assert owner.page.locator(".sidebar [aria-current=page]").text_content() == link
+            assert owner.page.locator(".sidebar [aria-current=page]").text_content() == current
