@@ -9,7 +9,7 @@ package struct InputField<Model, R: Rule>: Sendable where R.Value: Sendable {
     package var about: String
     let rule: R
     let get: @Sendable (Model) -> R.Value?
-    /// Nil stands for an input that is absent or removed.
+    /// The value is nil if the input is absent or removed.
     var set: @Sendable (inout Model, R.Value?) -> Void
     var isRequired = false
     var isRemovable = false

@@ -28,7 +28,7 @@ package struct InputFields<Model>: Sendable {
         return list
     }
 
-    /// Returns the list with only these descriptions. What an absent member means does not hold for a patch.
+    /// Replaces all descriptions, for a patch: the declared ones state defaults, which a patch does not apply.
     package func described(as descriptions: [String: String]) -> Self {
         var list = self
         for index in fields.indices { list.fields[index].about = descriptions[fields[index].name] ?? "" }
@@ -74,7 +74,7 @@ package struct InputFields<Model>: Sendable {
     ///
     /// - Parameters:
     ///   - released: The form fields of those releases. The list must never change.
-    ///   - values: What they stored for these fields, if not their texts.
+    ///   - values: The values that those releases hashed, if they differ from the fields' texts.
     package func fingerprint(of form: Form, released: [String], as values: [JSONInput]? = nil) -> JSONInput {
         let later = formNames.filter { !released.contains($0) }.sorted()
         let filled = later.compactMap { name in form.text(name).map { JSONInput.array([.string(name), .string($0)]) } }

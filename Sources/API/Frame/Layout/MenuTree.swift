@@ -65,7 +65,7 @@ struct MenuTree {
         return items
     }
 
-    /// A section leads to its first page, and stands for that page if they have the same name.
+    /// A section links to its first page. That page is not listed again if it has the section's name.
     private func section(for menu: Menu) -> MenuItem? {
         var pages = items(in: menu)
         guard let first = pages.first?.link else { return nil }

@@ -74,7 +74,7 @@ struct Doctor: AsyncParsableCommand {
         }
     }
 
-    /// The nodes cannot tell which credentials this machine's services have.
+    /// The nodes do not know which credentials this machine's services use.
     ///
     /// - Parameter areCheckable: Checking a key needs the store, and would only wait during an outage.
     private func serviceKeys(areCheckable: Bool) async -> [Finding] {

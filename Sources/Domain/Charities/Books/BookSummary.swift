@@ -12,7 +12,7 @@ package struct BookSummary: Sendable {
         package var credits: Int64 = 0
         /// The change by each kind of line.
         package var movements: [BookLine.Kind: Int64] = [:]
-        /// The change by each cause. Nil stands for lines without one, such as the gateway's account fees.
+        /// The change by each cause. The key is nil for lines without one, such as the gateway's account fees.
         package var byCause: [EventID?: Int64] = [:]
         /// The part of the closing balance of ``BookAccount/refunds`` that is for tickets.
         package var ticketRefunds: Int64 = 0

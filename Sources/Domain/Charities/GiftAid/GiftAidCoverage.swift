@@ -81,7 +81,7 @@ extension Snapshot {
 }
 
 extension GiftAidDeclaration {
-    /// Who has made a gift that a declaration reaches, perhaps only through a merge.
+    /// The giver's relation to the declarant. They can differ only if donors were merged.
     enum Giver: Equatable {
         case declarant
         /// A record with another last name. Only staff know whether that is an earlier name or a partner's.

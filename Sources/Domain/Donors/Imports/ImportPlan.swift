@@ -25,7 +25,7 @@ package enum ImportAnswer: UInt64, Hashable, Sendable, CaseIterable {
     case assign
     /// These two end the question: they untick the row, or make it a new line.
     case ignore, separate
-    /// All of it pays the proposed invoice, and staff must return what is not due.
+    /// The whole amount pays the proposed invoice, and staff must refund the excess.
     case overpay
 
     package var name: String { "\(self)" }

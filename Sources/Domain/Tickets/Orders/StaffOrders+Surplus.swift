@@ -5,7 +5,7 @@ package import KVStore
 /// Offline money for a sale that a card or wallet has paid already. All of it is to be returned.
 ///
 /// The sale does not list such a payment, so its price, receipt, invoice and refunds remain those of the card. The first
-/// one has the sale's id, and one lookup therefore tells whether there is any.
+/// one has the sale's id, so one lookup shows whether any exists.
 extension StaffOrders {
     func addSurplus(
         _ entry: OfflineSale.Entry,

@@ -8,7 +8,7 @@ package struct DecidedLine: Sendable {
     /// The gift, sale or deposit that the line is.
     package let subject: MoneyItem?
     package let alternatives: [MoneyItem]
-    /// The recorded money that may repeat what the line has booked, unless staff have denied it.
+    /// Recorded payments that may duplicate the line's booking, except those that staff have declined.
     let repetitions: [MoneyMatch]
 
     /// Whether the line has booked money that staff have probably recorded again.
