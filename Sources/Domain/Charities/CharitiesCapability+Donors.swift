@@ -47,5 +47,6 @@ extension CharitiesCapability: DonorBookObserver {
         try await Bookkeeper.book(change, in: txn)
         try await DonorBookChanged.schedule(change, services, in: txn)
         try await DonorSeparated.schedule(change, services, in: txn)
+        try await GiftAidDeclaration.recordReassignments(of: change, in: txn)
     }
 }

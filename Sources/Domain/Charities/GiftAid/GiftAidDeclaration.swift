@@ -10,7 +10,7 @@ package struct GiftAidDeclarationID: Identifier {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A donor's permission to claim Gift Aid. Only its history grows, and it outlives the donor's erasure.
+/// A donor's permission to claim Gift Aid. What was declared never changes, and it outlives the donor's erasure.
 package struct GiftAidDeclaration: Hashable, Sendable {
     package enum Method: UInt64, Hashable, Sendable, CaseIterable {
         case online = 1
@@ -51,6 +51,8 @@ package struct GiftAidDeclaration: Hashable, Sendable {
     package internal(set) var reference: String?
     /// Oldest first.
     package internal(set) var history: [GiftAidAmendment] = []
+    /// The ids of the donor records and gifts that staff have taken from its donor, oldest first.
+    var reassigned: [UInt64] = []
     package var unknownFields = UnknownFields()
 
     /// The present name and home address.
@@ -91,6 +93,7 @@ extension GiftAidDeclaration: Record {
         confirmedOn = try reader.text(ifPresent: 14).flatMap { CalendarDate($0) }
         reference = try reader.text(ifPresent: 15)
         history = try reader.records(16)
+        reassigned = try reader.numbers(17)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -110,6 +113,7 @@ extension GiftAidDeclaration: Record {
         writer.text(14, confirmedOn?.description)
         writer.text(15, reference)
         writer.records(16, history)
+        writer.numbers(17, reassigned)
     }
 }
 

@@ -90,7 +90,7 @@ struct GiftAidPlanner {
         let covering = coverage.declarations(covering: gift, on: day, from: donor)
         if let last {
             var source = covering.first { $0.id == last.declaration }
-            if source == nil, !gift.isFromCompany(donor) { source = try await declarationCutOff(from: donor, of: last) }
+            if source == nil { source = try await declarationCutOff(from: gift, by: donor, of: last) }
             if let source {
                 if amount < last.balance { _ = adjust(last, to: amount, isExcluded ? .excluded : .returned) }
                 guard amount > last.balance else { return nil }
@@ -105,8 +105,13 @@ struct GiftAidPlanner {
     }
 
     /// Returns a line's declaration if only an erasure has parted it from the gift, which makes no claim wrong.
-    private func declarationCutOff(from donor: Donor?, of line: GiftAidLine) async throws -> GiftAidDeclaration? {
+    private func declarationCutOff(
+        from gift: ReceivedGift,
+        by donor: Donor?,
+        of line: GiftAidLine
+    ) async throws -> GiftAidDeclaration? {
         guard let source = coverage[line.declaration], !source.isRevoked(on: line.date) else { return nil }
+        if gift.isFromCompany(donor) || source.wasReassigned(gift) { return nil }
         guard let donor, donor.name != nil else { return source }
         // Otherwise the gift has been moved to somebody else.
         let declarant = PersonName(first: source.details.firstName, last: source.details.lastName)

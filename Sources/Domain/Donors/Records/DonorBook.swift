@@ -16,7 +16,9 @@ final class DonorBook {
     let context: DonorContext?
     var offlineGifts: [OfflineGiftID: (old: OfflineGift?, new: OfflineGift?)] = [:]
     var movedOnlineGifts: [TransferID] = []
+    var formerDonor: DonorID?
     var regroupedDonors: [DonorID] = []
+    var separatedDonors: [Donor] = []
     /// The records that gifts can be matched with, by ``ContactDetails/identity``.
     var candidates: [String: [DonorID]] = [:]
     private var changed: Set<DonorID> = []
@@ -100,7 +102,9 @@ final class DonorBook {
             snapshot: reader.snapshot,
             offlineGifts: gifts,
             movedOnlineGifts: movedOnlineGifts,
-            regroupedDonors: regroupedDonors
+            formerDonor: formerDonor,
+            regroupedDonors: regroupedDonors,
+            separatedDonors: separatedDonors
         )
         for observer in context.bookObservers { try await observer.donorBookChanged(change, context.services, in: txn) }
     }

@@ -14,6 +14,10 @@ package struct DonorBookChange: Sendable {
     /// `old` is nil for a new gift, and `new` for one whose import is undone.
     package let offlineGifts: [(old: OfflineGift?, new: OfflineGift?)]
     package let movedOnlineGifts: [TransferID]
+    /// The donor who had those gifts.
+    package let formerDonor: DonorID?
     /// The donors that staff have merged or separated.
     package let regroupedDonors: [DonorID]
+    /// The two donors that result from a separation. Otherwise empty.
+    package let separatedDonors: [Donor]
 }

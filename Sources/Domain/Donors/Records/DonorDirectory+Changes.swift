@@ -85,6 +85,7 @@ extension DonorDirectory {
                 let leaving = otherID == donor.id ? id : otherID
                 book.detach(leaving, from: donor)
                 book.regroupedDonors = [donor.id, leaving]
+                book.separatedDonors = book.regroupedDonors.compactMap { book.reader.donor($0) }
             } else {
                 book.distinguish(other.id, from: donor.id)
             }
@@ -99,7 +100,8 @@ extension DonorDirectory {
         try await change(.giftMoved, gift, of: organization, by: user) { book in
             let found = try await book.reader.gift(gift)
             let donor = try await book.namedDonor(id)
-            guard try await book.reader.donors(of: [found])[0]?.id != donor.id else { return false }
+            let former = try await book.reader.donors(of: [found])[0]?.id
+            guard former != donor.id else { return false }
             try await book.prepare([donor])
             guard let share = found.share else {
                 // The new donor has not agreed to be named in public.
@@ -111,7 +113,7 @@ extension DonorDirectory {
             }
             let old = try await book.txn.record(MovedGift.self, at: MovedGift.key(share.leg.transfer, of: organization))
             try await book.txn.save(MovedGift(share, to: id, of: organization), replacing: old?.record)
-            book.movedOnlineGifts = [share.leg.transfer]
+            (book.movedOnlineGifts, book.formerDonor) = ([share.leg.transfer], former)
             return true
         }
     }

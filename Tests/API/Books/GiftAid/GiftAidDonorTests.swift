@@ -154,6 +154,63 @@ import Testing
         }
     }
 
+    @Test(arguments: ["Nancy Hale", "A. Lee-Roy"])
+    func anErasureAfterASeparationIsStillRepaid(name: String) async throws {
+        try await GiftAidScene.run { scene, _ in
+            let ann = try await scene.cheque(100, from: #"{"name": "Ann Lee-Roy"}"#).donor
+            let other = try await scene.cheque(700, from: #"{"name": "\#(name)"}"#).donor
+            try await scene.declare(ann, "Ann")
+            try await scene.regroup("merge", ann, other)
+            expect(try await scene.claim().sorted() == ["Ann 100", "Ann 700"])
+            try await scene.regroup("separate", ann, other)
+            for contact in [other, ann] {
+                try await scene.deleteContact(contact)
+                expect(try await scene.pending() == ["Ann 700 undeclared"])
+            }
+        }
+    }
+
+    @Test func anErasureAfterAMoveIsStillRepaid() async throws {
+        try await GiftAidScene.run { scene, _ in
+            let cheque = try await scene.cheque(700)
+            let ida = try await scene.cheque(100, from: #"{"name": "Ida"}"#).donor
+            try await scene.declare(cheque.donor)
+            expect(try await scene.claim() == ["Grace 700"])
+            try await scene.post("/gifts/\(cheque.gift)/move", #"{"donorId": "\#(ida)"}"#)
+            try await scene.deleteContact(ida)
+            expect(try await scene.pending() == ["Grace 700 undeclared"])
+        }
+    }
+
+    @Test func anErasureAfterAnOnlineGiftWasMovedBackIsStillRepaid() async throws {
+        try await GiftAidScene.run { scene, world in
+            let (berta, grace) = (try await scene.confirmedUser(), try await scene.cheque(100).donor)
+            try await scene.declare(grace)
+            try await scene.give(700, as: berta)
+            let gifts = try await world.get(world.uri + "/gifts")
+            let gift = try #require(gifts.json["items"].array?.first?["id"].string, "\(gifts.text)")
+            try await scene.post("/gifts/\(gift)/move", #"{"donorId": "\#(grace)"}"#)
+            expect(try await scene.claim() == ["Grace 100", "Grace 700"])
+            try await scene.post("/gifts/\(gift)/move", #"{"donorId": "\#(berta.id)"}"#)
+            try await scene.erase(berta)
+            expect(try await scene.pending() == ["Grace 700 undeclared"])
+        }
+    }
+
+    @Test func deletingAMergedRecordKeepsItsClaimAfterAnotherWasSeparated() async throws {
+        try await GiftAidScene.run { scene, _ in
+            let ann = try await scene.cheque(100, from: #"{"name": "Ann Lee-Roy"}"#).donor
+            let twin = try await scene.cheque(200, from: #"{"name": "A. Lee-Roy"}"#).donor
+            let other = try await scene.cheque(700, from: #"{"name": "Nancy Hale"}"#).donor
+            try await scene.declare(ann, "Ann")
+            for duplicate in [twin, other] { try await scene.regroup("merge", ann, duplicate) }
+            try await scene.claim()
+            try await scene.regroup("separate", ann, other)
+            try await scene.deleteContact(twin)
+            expect(try await scene.pending() == ["Ann 700 undeclared"])
+        }
+    }
+
     @Test func anErasureDoesNotMixTheGuestsOfOneMailbox() async throws {
         try await GiftAidScene.run { scene, world in
             try await scene.give(100, asGuest: "Ann")

@@ -9,7 +9,7 @@ import Testing
     private static let seeds: [UInt64] = {
         let selection = ProcessInfo.processInfo.environment["MONEY_SEEDS"]
         // Each of the short run's seeds has found a fault.
-        let usual = TestTier.choose(short: "11,20,65,79,152,204,373", long: "1..500")
+        let usual = TestTier.choose(short: "11,20,65,79,152,204,373,414", long: "1..500")
         return (selection ?? usual).split(separator: ",").flatMap { part in
             let bounds = part.split(separator: ".").compactMap { UInt64($0) }
             guard let first = bounds.min(), let last = bounds.max() else {

@@ -1,0 +1,55 @@
+internal import DomainCore
+internal import DomainDonors
+internal import KVStore
+
+/// A claim stays right if its giver is erased, and becomes wrong if staff assign the gift to somebody else. If both
+/// happen between two claims, the donors' records no longer show the reassignment. The declarations therefore do.
+///
+/// An entry counts only after an erasure, and is never removed. If staff reverse a reassignment and the giver is then
+/// erased, a claim is repaid that could have stayed.
+extension GiftAidDeclaration {
+    private static let maxReassigned = 200
+    /// Fits a commit.
+    private static let maxUpdatedTogether = 200
+
+    static func recordReassignments(of change: DonorBookChange, in txn: Transaction) async throws {
+        guard txn.level >= .documentCorrections else { return }
+        for case (let old?, let new?) in change.offlineGifts where new.contact != old.contact {
+            guard let contact = old.contact else { continue }
+            try await record(takenFrom: contact, change, in: txn) { _ in [old.id.rawValue] }
+        }
+        if let former = change.formerDonor {
+            try await record(takenFrom: former, change, in: txn) { _ in change.movedOnlineGifts.map(\.rawValue) }
+        }
+        guard let first = change.separatedDonors.first else { return }
+        let sides = change.separatedDonors.map { $0.records.map(\.id) }
+        try await record(takenFrom: first.id, change, in: txn) { declaration in
+            sides.filter { !$0.contains(declaration.donor) }.joined().map(\.rawValue)
+        }
+    }
+
+    func wasReassigned(_ gift: ReceivedGift) -> Bool {
+        if reassigned.contains(gift.id) { return true }
+        if let offline = gift.offline { return reassigned.contains { $0 == offline.contact?.rawValue } }
+        // The guests of one mailbox share a user, so another guest's record says nothing about the declarant's gifts.
+        return gift.payer != user && reassigned.contains { DonorID($0).user == gift.payer }
+    }
+
+    /// Updates the declarations that a donor had before the change, except those for a single gift.
+    private static func record(
+        takenFrom donor: DonorID,
+        _ change: DonorBookChange,
+        in txn: Transaction,
+        ids: (GiftAidDeclaration) -> [UInt64]
+    ) async throws {
+        let (snapshot, organization) = (change.snapshot, change.organization)
+        let found = try await ListCursor { try await snapshot.declarations(ofDonor: donor, of: organization, $0) }
+            .collect(limit: maxUpdatedTogether) { $0.from != nil }
+        for declaration in found.items {
+            let old = try await txn.declaration(declaration.id, of: organization)
+            var new = old
+            new.reassigned = (old.reassigned + ids(old).filter { !old.reassigned.contains($0) }).suffix(maxReassigned)
+            if new != old { try await txn.save(new, replacing: old) }
+        }
+    }
+}
