@@ -289,6 +289,14 @@ extension Browser.Window {
             try await admin.send(attaching, ["order" + post: "7"]).shows("There is no order")
             try await admin.send(attaching, ["order" + post: "https://example.org" + page]).shows("There are no posts")
             try await rita.open(page).shows("Great help")
+
+            let second = try #require(try await api.socialPost("2", "So quick").json["id"].string)
+            let naming = try await admin.open("/console/dispatch/posts").form()
+            let choosing = try await admin.send(naming, ["order" + second: "Rita"])
+            choosing.shows("Choose one of this client’s orders")
+            #expect(choosing.html.contains(#"<option value="\#(page)">"#))
+            try await admin.send(choosing.form(), ["order" + second: page]).shows("There are no posts")
+            try await rita.open(page).shows("So quick")
         }
     }
 }

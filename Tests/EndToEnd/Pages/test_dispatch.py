@@ -300,7 +300,7 @@ def test_dispatch_codes_and_posts_are_kept_by_an_admin(scene):
         admin.sees("SPRING", "at most $5 per order")
         admin.navigate("Social posts")
         admin.expand("Thanks to the nice helper!")
-        admin.fill("Order number", order)
+        admin.fill("order number", order)
         admin.press("Attach it")
         admin.follow("Matched posts")
         admin.sees("Thanks to the nice helper!")

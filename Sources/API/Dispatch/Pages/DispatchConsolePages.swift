@@ -145,6 +145,8 @@ struct DispatchConsolePages: DispatchPageGroup {
             let at: Moment
             let order: String?
             let field: LabelledField
+            /// The orders of the client whose username is in the field.
+            let choices: [DispatchRow]
         }
 
         let filters: [MenuLink]
@@ -157,9 +159,19 @@ struct DispatchConsolePages: DispatchPageGroup {
         form.text("status") == "matched" ? .matched : .quarantined
     }
 
+    /// Returns the latest orders of the user whom the submitted form names, if any.
+    private func clientOrders(_ call: PageCall) async throws -> [DispatchRow] {
+        guard let post = call.form.text("post"), let name = call.form.text("order" + post).flatMap(Username.init),
+            let user = try await database.snapshot().userID(named: name)
+        else { return [] }
+        let orders = try await platform.orders.recent(of: user, for: call.actor(), PageRequest(limit: 20))
+        return orders.items.map { DispatchRow($0, now: now) }
+    }
+
     @Sendable private func showPosts(_ call: PageCall) async throws -> PageReply {
         let status = Self.status(call.form)
         let page = try await platform.socialPosts.list(status, for: call.actor(), call.page(limit: 20))
+        let choices = try await clientOrders(call)
         let rows = page.items.map { post in
             Posts.Row(
                 id: "\(post.id)",
@@ -168,7 +180,8 @@ struct DispatchConsolePages: DispatchPageGroup {
                 url: post.content.url,
                 at: Moment(post.receivedAt, now: now),
                 order: post.order?.description,
-                field: LabelledField("order\(post.id)", "Order number", in: call.form)
+                field: LabelledField("order\(post.id)", "Client’s username, or order number", in: call.form),
+                choices: call.form.text("post") == "\(post.id)" ? choices : []
             )
         }
         let more = call.next(page, keeping: "\(Self.postsPath)?status=\(status.name)")
@@ -192,9 +205,12 @@ struct DispatchConsolePages: DispatchPageGroup {
         let (actor, id) = (
             try call.actor(), try call.read { $0.required("post", "Post", IdentifierRule<SocialPostID>()) }
         )
-        let unknown = call.form.rejecting("order\(id)", "Order number", "There is no order with this number.")
+        let unknown = call.form.rejecting("order\(id)", "Order", "There is no order with this client or number.")
         var order: OrderID?
         if call.form.text("step") != "detach" {
+            if try await !clientOrders(call).isEmpty {
+                throw call.form.rejecting("order\(id)", "Order", "Choose one of this client’s orders.")
+            }
             // The number may be pasted with its tag, or as part of the order's URL.
             order = call.form.text("order\(id)")?.split { !$0.isNumber }.last.flatMap { OrderID(String($0)) }
             if order == nil { throw unknown }

@@ -53,12 +53,12 @@ package struct Orders: Sendable {
     ///
     /// - Throws: `forbidden`, or a store error.
     package func unpaid(of user: UserID, for actor: Actor, _ page: PageRequest) async throws -> Page<OrderView> {
-        try actor.require(.admin)
-        return try await self.page([.unpaid], of: .user(user), for: actor, page, database.snapshot()).map { view in
-            var view = view
-            view.order.details.erase()
-            return view
-        }
+        try await pageForAdmin([.unpaid], of: user, for: actor, page)
+    }
+
+    /// Likewise lists a user's orders that are not archived.
+    package func recent(of user: UserID, for actor: Actor, _ page: PageRequest) async throws -> Page<OrderView> {
+        try await pageForAdmin(Self.indexes(of: nil), of: user, for: actor, page)
     }
 
     /// Lists the changes of an order, oldest first.
@@ -79,6 +79,20 @@ package struct Orders: Sendable {
 
     private static func indexes(of list: OrderList?) -> [OrderKeys.Index] {
         (list.map { [$0] } ?? [.ongoing, .completed, .cancelled]).map(OrderKeys.Index.list)
+    }
+
+    private func pageForAdmin(
+        _ indexes: [OrderKeys.Index],
+        of user: UserID,
+        for actor: Actor,
+        _ page: PageRequest
+    ) async throws -> Page<OrderView> {
+        try actor.require(.admin)
+        return try await self.page(indexes, of: .user(user), for: actor, page, database.snapshot()).map { view in
+            var view = view
+            view.order.details.erase()
+            return view
+        }
     }
 
     private func page(
