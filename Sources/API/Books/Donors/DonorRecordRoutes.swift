@@ -1,3 +1,4 @@
+internal import APIFrame
 internal import APIKit
 internal import APIPlatform
 
@@ -36,7 +37,7 @@ struct DonorRecordRoutes: RouteGroup {
                 .patch(Self.path + "/donors/{donor}"),
                 "Corrects a donor. `email` is the address for the organization's mail; null restores a user's own.",
                 for: .users(foreign: 404),
-                body: ContactChange.read,
+                body: OfflineGiftSchemas.contactChanges.readChanges,
                 reply: .value(DonorSchemas.donorProfile),
                 problems: [Self.donorErased, OfflineGiftRoutes.contactExists, .upgradeNotFinished]
             ) { call in

@@ -1,3 +1,4 @@
+internal import APIFrame
 internal import APIGiving
 package import APIKit
 package import APIPlatform
@@ -179,7 +180,7 @@ struct OfflineGiftRoutes: RouteGroup {
                 "Corrects a contact.",
                 for: .users(foreign: 404),
                 hasVersion: true,
-                body: ContactChange.read,
+                body: OfflineGiftSchemas.contactChanges.readChanges,
                 reply: .stored(OfflineGiftSchemas.contact.stored),
                 problems: [Self.contactExists, .upgradeNotFinished]
             ) { call in
@@ -203,41 +204,6 @@ struct OfflineGiftRoutes: RouteGroup {
     }
 }
 
-struct ContactChange {
-    let name: String?
-    let email: Change<String>
-    let address: Change<String>
-    let allowsContact: Bool?
-    let firstName: Change<String>
-    let lastName: Change<String>
-    let isCompany: Bool?
-    let language: Change<Language>
-
-    @Sendable static func read(_ body: inout Body) -> Self {
-        Self(
-            name: body.change("name", OfflineGiftSchemas.name),
-            email: body.removableChange("email", OfflineGiftSchemas.email),
-            address: body.removableChange("address", OfflineGiftSchemas.address),
-            allowsContact: body.change("allowContact", .flag),
-            firstName: body.removableChange("firstName", OfflineGiftSchemas.name),
-            lastName: body.removableChange("lastName", OfflineGiftSchemas.name),
-            isCompany: body.change("company", .flag),
-            language: body.removableChange("language", .choice(Language.self))
-        )
-    }
-
-    func apply(to details: inout ContactDetails) {
-        details.name = name ?? details.name
-        email.apply(to: &details.email)
-        address.apply(to: &details.address)
-        details.allowsContact = allowsContact ?? details.allowsContact
-        firstName.apply(to: &details.firstName)
-        lastName.apply(to: &details.lastName)
-        details.isCompany = isCompany ?? details.isCompany
-        language.apply(to: &details.language)
-    }
-}
-
 package enum OfflineGiftSchemas {
     package static let name = TextRule.text(1...ContactDetails.nameCharacters)
     package static let email = EmailRule.email
@@ -245,18 +211,20 @@ package enum OfflineGiftSchemas {
     package static let reference = TextRule.text(1...OfflineGift.referenceCharacters)
     package static let note = TextRule.text(1...OfflineGift.noteCharacters, lines: true)
 
+    private static let contactFields = InputFields<ContactDetails> {
+        InputField(required: "name", \.name, name)
+        InputField("email", \.email, email)
+        InputField("address", \.address, address, "The postal address.")
+        InputField("allowContact", \.allowsContact, .flag, or: false, "Whether they agreed to messages.")
+        InputField("firstName", \.firstName, name)
+        InputField("lastName", \.lastName, name)
+        InputField("company", \.isCompany, .flag, or: false)
+        InputField("language", \.language, .choice(Language.self), "Defaults to the organization's.")
+    }
+    static let contactChanges = contactFields.described(as: [:])
+
     @Sendable static func details(_ body: inout Body) -> ContactDetails {
-        var details = ContactDetails(
-            name: body.required("name", name),
-            email: body.optional("email", email),
-            address: body.optional("address", address, "The postal address."),
-            allowsContact: body.optional("allowContact", .flag, or: false, "Whether they agreed to messages.")
-        )
-        details.firstName = body.optional("firstName", name)
-        details.lastName = body.optional("lastName", name)
-        details.isCompany = body.optional("company", .flag) ?? false
-        details.language = body.optional("language", .choice(Language.self), "Defaults to the organization's.")
-        return details
+        contactFields.read(&body).applied(to: ContactDetails(name: ""))
     }
 
     @Sendable static func draft(_ body: inout Body) -> OfflineGifts.Draft {

@@ -44,7 +44,7 @@ package enum DispatchServiceSchemas {
         ),
     ]
 
-    private static let limits: [Term<MatchingRules.CountRule>] = [
+    private static let limits: [Term<CountRule>] = [
         Term("taxBasisPoints", \.taxBasisPoints, MatchingRules.basisPoints, "810 is 8.1 %."),
         Term("minimumMinutes", \.minimumMinutes, MatchingRules.minutes, "At least this many are billed."),
         Term("maximumMinutes", \.maximumMinutes, MatchingRules.maximumMinutes, "The work is stopped after this many."),

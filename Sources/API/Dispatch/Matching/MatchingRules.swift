@@ -18,22 +18,4 @@ package enum MatchingRules {
     package static let searchSeconds = CountRule(MatchingLimits.searchSeconds, unit: "seconds", example: 600)
     package static let offerSeconds = CountRule(MatchingLimits.offerSeconds, unit: "seconds", example: 45)
     package static let graceSeconds = CountRule(MatchingLimits.graceSeconds, unit: "seconds", example: 300)
-
-    /// An ``IntegerRule`` for values that the domain keeps as `Int`.
-    package struct CountRule: Rule {
-        private let rule: IntegerRule
-        private let sample: Int64
-
-        init(_ range: ClosedRange<Int>, unit: String, example: Int64) {
-            rule = IntegerRule(range: Int64(range.lowerBound)...Int64(range.upperBound), unit: unit)
-            sample = example
-        }
-
-        package var schema: Schema { rule.schema }
-        package var example: JSONInput { .integer(sample) }
-
-        package func read(_ input: JSONInput, _ errors: inout ValidationErrors) -> Int? {
-            rule.read(input, &errors).map { Int($0) }
-        }
-    }
 }

@@ -57,9 +57,10 @@ package struct InputField<Model, R: Rule>: Sendable where R.Value: Sendable {
         return field
     }
 
-    package func normalized(_ normalize: @escaping @Sendable (R.Value) -> R.Value) -> Self {
+    /// A nil result counts as an absent value.
+    package func normalized(_ normalize: @escaping @Sendable (R.Value) -> R.Value?) -> Self {
         var field = self
-        field.set = { [set] in set(&$0, $1.map(normalize)) }
+        field.set = { [set] in set(&$0, $1.flatMap(normalize)) }
         return field
     }
 

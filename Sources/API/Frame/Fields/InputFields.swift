@@ -87,9 +87,13 @@ package struct FieldValues<Model>: Sendable {
     var assignments: [@Sendable (inout Model) -> Void] = []
     var given: [String] = []
 
+    package func apply(to model: inout Model) {
+        for assign in assignments { assign(&model) }
+    }
+
     package func applied(to model: Model) -> Model {
         var model = model
-        for assign in assignments { assign(&model) }
+        apply(to: &model)
         return model
     }
 }

@@ -223,6 +223,23 @@ extension Rule where Self == IntegerRule {
     package static var amount: Self { Self(range: 1...Money.greatestAmount, unit: "minor units") }
 }
 
+/// An ``IntegerRule`` for values that the domain keeps as `Int`.
+package struct CountRule: Rule {
+    private let rule: IntegerRule
+    package let example: JSONInput
+
+    package init(_ range: ClosedRange<some BinaryInteger>, unit: String = "", example: Int64? = nil) {
+        rule = IntegerRule(range: Int64(range.lowerBound)...Int64(range.upperBound), unit: unit)
+        self.example = example.map(JSONInput.integer) ?? rule.example
+    }
+
+    package var schema: Schema { rule.schema }
+
+    package func read(_ input: JSONInput, _ errors: inout ValidationErrors) -> Int? {
+        rule.read(input, &errors).map { Int($0) }
+    }
+}
+
 package struct FlagRule: Rule {
     package var schema: Schema { .flag }
     package var example = JSONInput.bool(true)

@@ -1,86 +1,80 @@
+internal import APIFrame
 internal import APIKit
 internal import APIPlatform
 internal import DomainMeetings
 
-/// The optional members of a meeting. Absent members are unchanged, and `null` removes a member.
-struct MeetingPatch: Sendable {
-    private var name: String?
-    private var start: LocalDateTime?
-    private var timeZone: String?
-    private let durationMinutes: Int64?
-    private let recurrence: Change<String>
-    private let texts: MeetingTextsPatch
-    private let attachments: Change<[AttachmentID]>
-    private let capacity: Change<Int64>
-    private let reminderMinutes: Change<Int64>
+/// A meeting's details while a request changes them.
+struct MeetingInput: Sendable {
+    fileprivate var details: MeetingDetails
+    /// It is reported as `unsupported-recurrence`, and not as a validation error.
+    fileprivate var recurrenceError: RecurrenceError?
 
-    fileprivate static let zoneRule = BytesRule.bytes(1...100, example: "Europe/Berlin")
+    fileprivate static let zone = BytesRule.bytes(1...100, example: "Europe/Berlin")
+    private static let location = TextRule.text(MeetingLimits.locationCharacters)
+    private static let notes = PastedTextRule(MeetingLimits.notesCharacters)
+    private static let duration = CountRule(MeetingLimits.durationMinutes)
+    private static let capacity = CountRule(MeetingLimits.capacity)
+    private static let reminder = CountRule(MeetingLimits.reminderMinutes)
+    private static let reason = TextRule.text(MeetingLimits.reasonCharacters)
+    private static let aboutDuration = "Elapsed time. 60 for a new meeting."
+    private static let aboutLink = "For example, of a video call."
+    private static let aboutReminder = "1440 for a new meeting. `null` turns reminders off."
 
-    @Sendable static func read(_ body: inout Body) -> Self {
-        let name = body.change("name", .text(MeetingLimits.nameCharacters))
-        let start = body.change("start", MeetingTimeRule(), "The local time of the first occurrence.")
-        let timeZone = body.change("timeZone", zoneRule, "An IANA time zone name.")
-        var patch = Self(optionalMembersOf: &body)
-        (patch.name, patch.start, patch.timeZone) = (name, start, timeZone)
-        return patch
+    static let fields = InputFields<Self> {
+        InputField(required: "name", \.details.name, .text(MeetingLimits.nameCharacters))
+        InputField(required: "start", \.details.start, MeetingTimeRule(), "The local time of the first occurrence.")
+        InputField(required: "timeZone", \.details.timeZone, zone, "An IANA time zone name.")
+        InputField("durationMinutes", \.details.durationMinutes, duration, or: 60, aboutDuration)
+        InputField("recurrence", \.recurrence, RecurrenceTextRule(), "An RRULE that fits `start`.")
+        InputField("location", \.details.location, location)
+        InputField("link", \.details.link, MeetingLinkRule(), aboutLink)
+        InputField("agenda", \.details.agenda, notes).normalized(nonEmpty)
+        InputField("minutes", \.details.minutes, notes).normalized(nonEmpty)
+        InputField("attachmentIds", \.attachments, AttachmentSchemas.ids, "Files that are left out are deleted.")
+        InputField("capacity", \.details.capacity, capacity, "The limit of `accepted` answers. Not with `recurrence`.")
+        InputField("reminderMinutes", \.details.reminderMinutes, reminder, aboutReminder)
+    }
+    fileprivate static let optionalFields = fields.without("name", "start", "timeZone")
+
+    /// `null` makes a member follow the meeting again.
+    static let occurrenceFields = InputFields<OccurrenceDetails> {
+        InputField("start", \.start, MeetingTimeRule(), "In the meeting's time zone.")
+        InputField("durationMinutes", \.durationMinutes, duration)
+        InputField("location", \.location, location)
+        InputField("link", \.link, MeetingLinkRule(), aboutLink)
+        InputField("agenda", \.agenda, notes).normalized(nonEmpty)
+        InputField("minutes", \.minutes, notes).normalized(nonEmpty)
+        InputField("cancelled", \.isCancelled, .flag, or: false, "`false` restores a cancelled occurrence.")
+        InputField("cancelReason", \.cancelReason, reason, "Kept while the occurrence is cancelled.")
     }
 
-    fileprivate init(optionalMembersOf body: inout Body) {
-        durationMinutes = body.change(
-            "durationMinutes",
-            .integer(MeetingLimits.durationMinutes),
-            "Elapsed time. 60 for a new meeting."
-        )
-        recurrence = body.removableChange("recurrence", RecurrenceTextRule(), "An RRULE that fits `start`.")
-        texts = MeetingTextsPatch(&body)
-        attachments = body.removableChange(
-            "attachmentIds",
-            AttachmentSchemas.ids,
-            "Files that are left out are deleted."
-        )
-        capacity = body.removableChange(
-            "capacity",
-            .integer(MeetingLimits.capacity),
-            "The limit of `accepted` answers. Not with `recurrence`."
-        )
-        reminderMinutes = body.removableChange(
-            "reminderMinutes",
-            .integer(MeetingLimits.reminderMinutes),
-            "1440 for a new meeting. `null` turns reminders off."
-        )
+    private var recurrence: String? {
+        get { details.recurrence?.description }
+        set {
+            guard let newValue else {
+                details.recurrence = nil
+                return
+            }
+            do { details.recurrence = try RecurrenceRule(parsing: newValue) } catch { recurrenceError = error }
+        }
     }
 
-    /// Returns the function that applies the patch.
+    private var attachments: [AttachmentID]? {
+        get { details.attachments }
+        set { details.attachments = newValue ?? [] }
+    }
+
+    @Sendable private static func nonEmpty(_ text: String) -> String? { text.isEmpty ? nil : text }
+}
+
+extension FieldValues<MeetingInput> {
+    /// Returns the function that applies the values.
     ///
     /// - Throws: `unsupported-recurrence`.
     func edit() throws(DomainError) -> (inout MeetingDetails) -> Void {
-        var rule = Change<RecurrenceRule>.keep
-        switch recurrence {
-        case .keep: break
-        case .remove: rule = .remove
-        case .set(let text):
-            do throws(RecurrenceError) {
-                rule = .set(try RecurrenceRule(parsing: text))
-            } catch {
-                throw .unsupportedRecurrence(error)
-            }
-        }
-        return { [rule] details in
-            details.name = name ?? details.name
-            details.start = start ?? details.start
-            details.timeZone = timeZone ?? details.timeZone
-            details.durationMinutes = durationMinutes.map { Int($0) } ?? details.durationMinutes
-            rule.apply(to: &details.recurrence)
-            texts.location.apply(to: &details.location)
-            texts.link.apply(to: &details.link)
-            texts.agenda.apply(to: &details.agenda)
-            texts.minutes.apply(to: &details.minutes)
-            var files: [AttachmentID]? = details.attachments
-            attachments.apply(to: &files)
-            details.attachments = files ?? []
-            capacity.map { Int($0) }.apply(to: &details.capacity)
-            reminderMinutes.map { Int($0) }.apply(to: &details.reminderMinutes)
-        }
+        let blank = MeetingDetails(name: "", start: LocalDateTime(minutesSince1970: 0), timeZone: "")
+        if let error = applied(to: MeetingInput(details: blank)).recurrenceError { throw .unsupportedRecurrence(error) }
+        return { $0 = applied(to: MeetingInput(details: $0)).details }
     }
 }
 
@@ -88,13 +82,13 @@ struct NewMeetingBody: Sendable {
     private let required: MeetingDetails
     private let organization: OrganizationID?
     private let event: EventID?
-    private let optional: MeetingPatch
+    private let optional: FieldValues<MeetingInput>
 
     @Sendable static func read(_ body: inout Body) -> Self {
         let required = MeetingDetails(
             name: body.required("name", .text(MeetingLimits.nameCharacters)),
             start: body.required("start", MeetingTimeRule(), "The local time of the first occurrence."),
-            timeZone: body.required("timeZone", MeetingPatch.zoneRule, "An IANA time zone name.")
+            timeZone: body.required("timeZone", MeetingInput.zone, "An IANA time zone name.")
         )
         let organization = body.optional(
             "organizationId",
@@ -102,7 +96,7 @@ struct NewMeetingBody: Sendable {
             "Cannot be changed. Without it and `eventId`, the meeting is the caller's own."
         )
         let event = body.alternative("eventId", .id(EventID.self), "The meeting belongs to this event's organization.")
-        let optional = MeetingPatch(optionalMembersOf: &body)
+        let optional = MeetingInput.optionalFields.readChanges(&body)
         body.check(
             organization == nil || event == nil,
             at: "eventId",
@@ -120,61 +114,6 @@ struct NewMeetingBody: Sendable {
 
     func owner(for user: UserID) -> Meetings.Owner {
         event.map { .event($0) } ?? .organization(organization ?? .personal(user))
-    }
-}
-
-/// The texts that both a meeting and an occurrence have.
-private struct MeetingTextsPatch: Sendable {
-    let location: Change<String>
-    let link: Change<String>
-    let agenda: Change<String>
-    let minutes: Change<String>
-
-    init(_ body: inout Body) {
-        location = body.removableChange("location", .text(MeetingLimits.locationCharacters))
-        link = body.removableChange("link", MeetingLinkRule(), "For example, of a video call.")
-        agenda = Self.notes("agenda", &body)
-        minutes = Self.notes("minutes", &body)
-    }
-
-    private static func notes(_ name: String, _ body: inout Body) -> Change<String> {
-        let change = body.removableChange(name, PastedTextRule(MeetingLimits.notesCharacters))
-        if case .set("") = change { return .remove }
-        return change
-    }
-}
-
-/// A change of one occurrence. `null` makes a member follow the meeting again.
-struct OccurrencePatch: Sendable {
-    private let start: Change<LocalDateTime>
-    private let durationMinutes: Change<Int64>
-    private let texts: MeetingTextsPatch
-    private let isCancelled: Bool?
-    private let cancelReason: Change<String>
-
-    @Sendable static func read(_ body: inout Body) -> Self {
-        Self(
-            start: body.removableChange("start", MeetingTimeRule(), "In the meeting's time zone."),
-            durationMinutes: body.removableChange("durationMinutes", .integer(MeetingLimits.durationMinutes)),
-            texts: MeetingTextsPatch(&body),
-            isCancelled: body.change("cancelled", .flag, "`false` restores a cancelled occurrence."),
-            cancelReason: body.removableChange(
-                "cancelReason",
-                .text(MeetingLimits.reasonCharacters),
-                "Kept while the occurrence is cancelled."
-            )
-        )
-    }
-
-    func apply(to details: inout OccurrenceDetails) {
-        start.apply(to: &details.start)
-        durationMinutes.map { Int($0) }.apply(to: &details.durationMinutes)
-        texts.location.apply(to: &details.location)
-        texts.link.apply(to: &details.link)
-        texts.agenda.apply(to: &details.agenda)
-        texts.minutes.apply(to: &details.minutes)
-        details.isCancelled = isCancelled ?? details.isCancelled
-        cancelReason.apply(to: &details.cancelReason)
     }
 }
 

@@ -1,3 +1,4 @@
+internal import APIFrame
 package import APIKit
 internal import APIPlatform
 internal import DomainMeetings
@@ -129,7 +130,7 @@ struct MeetingRoutes: RouteGroup {
                 for: .users(foreign: 404),
                 hasVersion: true,
                 bodyBytesLimit: Self.bodyBytesLimit,
-                body: MeetingPatch.read,
+                body: MeetingInput.fields.readChanges,
                 reply: reply,
                 problems: [.illegalTransition, .upgradeNotFinished] + Self.problems
             ) { call in
@@ -215,7 +216,7 @@ struct MeetingRoutes: RouteGroup {
                 hasVersion: true,
                 texts: Self.occurrence,
                 bodyBytesLimit: Self.bodyBytesLimit,
-                body: MeetingPatch.read,
+                body: MeetingInput.fields.readChanges,
                 reply: reply,
                 problems: [.illegalTransition, .upgradeNotFinished] + Self.problems
             ) { call in
@@ -278,7 +279,7 @@ struct MeetingRoutes: RouteGroup {
                 hasVersion: true,
                 texts: Self.occurrence,
                 bodyBytesLimit: Self.bodyBytesLimit,
-                body: OccurrencePatch.read,
+                body: MeetingInput.occurrenceFields.readChanges,
                 reply: reply,
                 problems: [
                     .illegalTransition, Self.archived, Self.alreadyBegun, Self.tooManyChanges, .upgradeNotFinished,
