@@ -69,7 +69,7 @@ struct StaffOrderPages: OrganizerPageGroup {
             }
             let id = try response.made(ReservationID.self)
             let next = "/organize/\(event.id)/guests/new?added=\(id)"
-            if ["free", "link", "invoice"].contains(call.form.text("payment")) { return .redirect(next) }
+            guard case .offline = draft.settlement else { return .redirect(next) }
             return .redirect(try await pageOfDoubtfulPayment(for: id, at: event, call) ?? next)
         }
     }

@@ -23,7 +23,7 @@ package struct StaffOrders: Sendable {
         let item: ReservationDraft.Item
         let name: String
         let email: String?
-        let settlement: Settlement
+        package let settlement: Settlement
         package var billing: BillingDetails?
 
         package init(_ item: ReservationDraft.Item, name: String, email: String?, _ settlement: Settlement) {
