@@ -1,5 +1,7 @@
 """The previous release's galactl, credentials, API key and running follower outlast an upgrade, all unchanged."""
 
+import json
+
 from harness import Client, Cluster, eventually
 from Namespaces.application import Application
 from Upgrade.test_rolling_upgrade import feature_level
@@ -38,12 +40,19 @@ def test_scripts_tokens_and_the_follower_outlast_an_upgrade(own_host, options):
 
         eventually(is_restorable, "the old follower stores a checkpoint")
 
+    def old_warnings():
+        """These make `doctor --strict` fail."""
+        findings = json.loads(cluster.run(f"{old}/galactl doctor --output json", code=None).stdout)
+        return {finding["text"].split(":")[0] for finding in findings if finding["isWarning"]}
+
     await_checkpoint()
+    warnings = old_warnings()
     for node in cluster:
         node.restart(new)
     level = feature_level(own_host, new)
     eventually(lambda: cluster.run("galactl upgrade finalize", code=None).code == 0, f"level {level} is reached")
     await_checkpoint()
+    assert old_warnings() <= warnings, "the upgrade makes the old doctor warn"
 
     for name, programs in {"old": old, "new": new}.items():
         cluster.run(SCRIPT, environment={"PATH": f"{programs}:{own_host.environment['PATH']}", "BACKUP": name})
