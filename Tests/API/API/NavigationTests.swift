@@ -49,6 +49,8 @@ import Testing
                 #expect(page.menu("Sections").first?.address == "/dashboards/\(world.organization)", "\(page.address)")
                 #expect(page.html.ranges(of: "<h1").count == 1, "\(page.address)")
             }
+            let overview = try #require(pages.first { $0.address.hasPrefix("/dashboards/") })
+            #expect(Set(overview.entries(of: "Sections")).isSuperset(of: ["Year end", "Deposits", "Activity"]))
             let positions = pages.map(Self.position)
             for start in [
                 "Gifts > Matching > Causes and events", "Donors > Import", "Money > Reports > Queries",
@@ -114,6 +116,7 @@ import Testing
                 #expect(sections == ["Summary", "Gifts", "Tickets", "Guests", "Balance", "Edit"], "\(page.address)")
                 let names = page.entries(of: "Event") + page.entries(of: "Sections")
                 #expect(Set(names).count == names.count, "\(names)")
+                #expect(page.menu("Location").map(\.address) == [start], "\(page.address)")
             }
         }
     }

@@ -18,7 +18,7 @@ from .crawler import Crawl, Document, route_at
 
 ROLES = ["visitor", "guest", "donor", "helper", "organizer", "staff", "admin"]
 UTC = re.compile(r"(\d|\b([ap]m|noon|midnight|in|zone))[ ,:(]+UTC\b|\dT\d\d:\d\d[\d:.]*Z")
-# Two rows of the header, the banner of test mode, the trail and two rows of menus.
+# Two rows of the header, the banner of test mode, and two rows of menus.
 FRAME_HEIGHT = 280
 # The words that a narrow column spreads over several lines. Addresses and codes may wrap anywhere.
 SPLIT_WORDS = r"""() => {

@@ -369,7 +369,7 @@ def collect_promises(scene, dinner, olga):
 
 def collect_invoice(scene, dinner, olga):
     for amount in (400, 600):
-        olga.navigate("Summary")
+        olga.open_location(EVENT)
         olga.sees(f"Unpaid orders {dollars(TABLE if amount == 400 else amount)}")
         olga.follow("Unpaid orders")
         olga.activate(olga.page.locator("main .records a").first)
@@ -383,7 +383,7 @@ def collect_invoice(scene, dinner, olga):
 def check_figures(scene, dinner, screen, olga):
     gifts, tickets, due = dinner.total("gifts"), dinner.total("tickets"), dinner.promised.total()
     screen.sees(f"{dollars(gifts)} received, {dollars(due)} promised")
-    olga.navigate("Summary")
+    olga.open_location(EVENT)
     olga.sees(f"Raised {dollars(gifts)}", f"Tickets {dollars(tickets)} 60 sold", f"Promised {dollars(due)}")
     scene.inspect(olga, "dinner-overview")
 
@@ -461,7 +461,7 @@ def test_a_dinner_of_sixty_from_the_first_table_to_the_last_cheque(scene, cluste
     for person in (dinner.owner, *dinner.clerks):
         sign_in(scene, person)
     olga, screen = scene.visitor(dinner.owner, width=PHONE), scene.visitor(dinner.owner)
-    with olga, screen, at_most(114, olga, "the organizer's whole dinner, on a phone"):
+    with olga, screen, at_most(112, olga, "the organizer's whole dinner, on a phone"):
         open_event(olga)
         offer_tables(olga)
         host_a_table(scene, dinner)

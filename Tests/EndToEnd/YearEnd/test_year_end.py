@@ -19,7 +19,7 @@ from Pages.test_staff_layout import finding
 from Receipts.charities import CARD, NODE_SETTINGS, SETTINGS
 from Receipts.test_countries import scribble
 
-DONORS, ONLINE, BY_POST, MAX_ACTIONS = 200, 4, 50, 10
+DONORS, ONLINE, BY_POST, MAX_ACTIONS = 200, 4, 50, 9
 TITLES = {"en": "Your gifts in", "de": "Ihre Spenden", "es": "Sus donaciones de", "fr": "Vos dons en"}
 TAX_RECEIPT = "Official receipt for income tax purposes"
 
@@ -134,7 +134,7 @@ def do_the_year_end(scene, tess, charity):
 
     act(lambda _: tess.open_workspace(), "Manage")
     act(tess.follow, "Harbour Homes")
-    act(tess.navigate, "Donors")
+    actions.append("Menu")
     act(tess.navigate, "Year end")
     act(tess.follow, str(charity.start.year))
     look("unchecked", "The check sends nothing")
@@ -159,7 +159,7 @@ def do_the_year_end(scene, tess, charity):
     return actions, letters
 
 
-def test_a_year_end_takes_at_most_ten_actions(scene, cluster, options):
+def test_a_year_end_takes_at_most_nine_actions(scene, cluster, options):
     charity = Charity(cluster)
     with scene.visitor(charity.manager, width=PHONE) as tess:
         tess.go("/")

@@ -124,6 +124,10 @@ class Visitor:
             links = self.page.locator(".sidebar, .menus").get_by_role("link", name=name, exact=True)
             self.activate(links.first if self.page.locator(".sidebar").count() else links.last)
 
+    def open_location(self, name):
+        """On a phone, follows the link beside the menu to the first page of the event or the organization."""
+        self.activate(self.page.locator(".location").get_by_role("link", name=name))
+
     def choose_action(self, name):
         """Opens the page's menu of actions, and uses the link or button with this name."""
         self.unfold(self.page.locator("main .overflow:not([open]) > summary").first)

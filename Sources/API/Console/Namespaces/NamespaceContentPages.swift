@@ -94,14 +94,12 @@ struct NamespaceContentPages: PageGroup {
 
     private struct LeaseRow: Sendable {
         let id: String
-        let namespace: String
         let ttlSeconds: Int64
         let secondsLeft: Int64
         let keys: [String]
 
-        init(_ lease: Lease, in view: NamespaceView, now: Timestamp, keys: [[UInt8]] = []) {
+        init(_ lease: Lease, now: Timestamp, keys: [[UInt8]] = []) {
             id = lease.id.description
-            namespace = view.namespace.name
             ttlSeconds = lease.ttlSeconds
             secondsLeft = Int64(max(lease.expiresAt, now).milliseconds - now.milliseconds) / 1_000
             self.keys = keys.map { ByteText.escaped($0) }
@@ -113,7 +111,7 @@ struct NamespaceContentPages: PageGroup {
         let page = try await view.leases(after: call.query["after"].flatMap { LeaseID($0) }, limit: Self.pageSize)
         let list = List(
             namespace: view.namespace.name,
-            rows: page.leases.map { LeaseRow($0, in: view, now: service.database.estimatedNow) },
+            rows: page.leases.map { LeaseRow($0, now: service.database.estimatedNow) },
             more: page.next.map { "\(path)?after=\($0)" }
         )
         return .page("console-namespace-leases", list, title: "Leases of \(list.namespace)")
@@ -124,7 +122,7 @@ struct NamespaceContentPages: PageGroup {
         guard let id = LeaseID(call.part("lease")) else { throw Problem.notFound() }
         do {
             let (lease, keys) = try await view.lease(id)
-            let row = LeaseRow(lease, in: view, now: service.database.estimatedNow, keys: keys)
+            let row = LeaseRow(lease, now: service.database.estimatedNow, keys: keys)
             return PageReply.page("console-namespace-lease", row, title: "Lease \(id)").uncached
         } catch let error as ServiceError where error.code == .leaseNotFound {
             return ResultView(.off, "No such lease", error.detail, [.init(path, "All leases")]).page(status: .notFound)

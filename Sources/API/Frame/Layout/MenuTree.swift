@@ -6,7 +6,7 @@ struct MenuItem: Sendable {
     let link: MenuLink
     /// Whether this is a section that holds the current page.
     var isOpen = false
-    /// The other pages of an open section. An event lists them for all sections, so that each takes two taps on a phone.
+    /// The other pages of an open section. The first group lists them for all sections, so that each takes two taps.
     var items: [MenuItem] = []
 }
 
@@ -72,7 +72,8 @@ struct MenuTree {
         var link = MenuLink(address: first.address, text: tr(key: menu.text))
         if first.text == link.text { link = pages.removeFirst().link }
         let isOpen = current.menu.isWithin(menu)
-        return MenuItem(link: link, isOpen: isOpen, items: isOpen || menu.isWithin(.event) ? pages : [])
+        let firstGroup = current.menu.isWithin(.event) ? Menu.event : current.menu.root
+        return MenuItem(link: link, isOpen: isOpen, items: isOpen || menu.parent === firstGroup ? pages : [])
     }
 
     private func link(to entry: MenuEntry, unread: String?) -> MenuLink {

@@ -57,8 +57,8 @@ struct Sidebar: Sendable {
     }
 
     let groups: [Group]
-    /// The name of the first group, which a phone shows while the menu is closed.
-    let location: String
+    /// The first group's name and first page, which a phone shows beside the menu.
+    let location: MenuLink
     let isConsole: Bool
 
     init(_ tree: MenuTree, _ scope: PageScope) {
@@ -73,6 +73,6 @@ struct Sidebar: Sendable {
         let name = isConsole ? Menu.console.text : scope.workspace?.name ?? ""
         groups.append(Group(label: "Sections", name: name, items: tree.items(in: menu.root)))
         self.groups = groups
-        location = groups[0].name
+        location = MenuLink(address: groups[0].items.first?.link.address ?? "/", text: groups[0].name)
     }
 }

@@ -127,6 +127,10 @@ struct GiftAidScene {
         try await post("/donors/\(donor)/\(step)", #"{"donorId": "\#(other)"}"#)
     }
 
+    func deleteContact(_ id: String) async throws {
+        try #require(try await world.client.send(.delete, world.uri + "/contacts/\(id)").status == 204)
+    }
+
     func refund(_ amount: Int, of donation: String) async throws {
         let body = #"{"allocations": [{"eventId": "\#(event)", "amount": \#(amount)}]}"#
         try await world.create("/v1/donations/\(donation)/refunds", body)
