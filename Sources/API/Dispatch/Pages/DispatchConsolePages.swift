@@ -161,7 +161,7 @@ struct DispatchConsolePages: DispatchPageGroup {
 
     /// Returns the latest orders of the user whom the submitted form names, if any.
     private func clientOrders(_ call: PageCall) async throws -> [DispatchRow] {
-        guard let post = call.form.text("post"), let name = call.form.text("order" + post).flatMap(Username.init),
+        guard let post = call.form.text("post"), let name = call.form.text("order" + post).flatMap({ Username($0) }),
             let user = try await database.snapshot().userID(named: name)
         else { return [] }
         let orders = try await platform.orders.recent(of: user, for: call.actor(), PageRequest(limit: 20))
