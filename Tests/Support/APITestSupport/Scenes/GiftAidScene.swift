@@ -128,7 +128,7 @@ struct GiftAidScene {
     }
 
     func deleteContact(_ id: String) async throws {
-        try #require(try await world.client.send(.delete, world.uri + "/contacts/\(id)").status == 204)
+        try #require(try await world.client.send(.delete, world.uri + "/contacts/\(id)", as: world.owner).status == 204)
     }
 
     func refund(_ amount: Int, of donation: String) async throws {
