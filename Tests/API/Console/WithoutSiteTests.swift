@@ -61,7 +61,11 @@ import Testing
             let browser = Browser(client.client)
             let signIn = try await browser.open("/")
             let console = try await browser.send(signIn.form(), ["username": "ada", "password": "a long password"])
-            #expect(console.entries(of: "Sections") == ["Overview", "Namespaces", "Settings", "Cluster"])
+            let entries = [
+                "Overview", "Namespaces", "Settings", "History", "Checks", "Security log", "Cluster", "Nodes",
+                "Failed jobs", "Cluster keys", "API reference",
+            ]
+            #expect(console.entries(of: "Sections") == entries)
             var (pages, seen) = ([signIn, console], Set(["/docs"]))
             while let page = pages.popLast() {
                 #expect(page.status == 200, "\(page.address)")
