@@ -35,8 +35,9 @@ def follow(cluster, commands):
             node.address, node.programs = node.settings["http"]["listen"], cluster.host.programs
             node.start()
         else:
-            for _ in range(2 if shlex.split(command)[1] in ("node", "partition", "upgrade") else 1):
-                cluster.run(command)
+            cluster.run(command)
+            if shlex.split(command)[1] in ("node", "partition", "upgrade"):
+                cluster.run(command, words="node.json is kept" if "--directory" in command else "")
 
 
 def join(cluster, id):

@@ -51,6 +51,7 @@ def refuse_wrong_directories(cluster):
 
 def replace_wiped_disk(cluster):
     cluster.run("galactl node replace 2 --directory early --security security", code=1, words="is running")
+    cluster.run(f"cd security && galactl status --endpoint {cluster[1].url}", code=1, words="var/admin.json")
     cluster[2].kill()
     shutil.rmtree(cluster[2].data)
     cluster[2].expect_refusal("wiped or exchanged", "--bootstrap")

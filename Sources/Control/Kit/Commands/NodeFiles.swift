@@ -63,8 +63,11 @@ struct NodeFiles: ParsableArguments {
             node = try response.decoded(NewNode.self)
             var settings = template ?? SettingsFile()
             if template == nil, response.endpoint.hasPrefix("https:") { settings["http", "certificate"] = .text("") }
+            let exists = PrivateFile.exists("\(directory)/node.json")
             try write(node, listen: listen, http: http, settings, authority)
-            if template == nil {
+            if exists {
+                printError("\(directory)/node.json is kept as it is: to apply other options, delete it and repeat")
+            } else if template == nil {
                 printError("node.json has no settings for mail or payments: add the other nodes', or use --settings")
             }
         } catch let error as CertificateError {

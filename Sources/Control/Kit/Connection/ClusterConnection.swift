@@ -20,7 +20,7 @@ struct ClusterConnection {
     private static let bodyBytesLimit = 256 << 20
 
     let endpoints: [String]
-    /// A sentence that says where the token came from, if the user has given one.
+    /// A sentence that says where the token came from, or how to give one.
     var tokenOrigin: String?
     private let token: OperatorToken
     private let timeout: TimeAmount

@@ -126,6 +126,7 @@ struct ConnectionOptions: ParsableArguments {
             timeoutSeconds: timeout ?? defaultTimeout
         )
         if givenToken != nil { connection.tokenOrigin = givenTokenOrigin }
+        if givenToken == nil, credentials == nil { connection.tokenOrigin = Credentials.missingAdvice }
         do {
             let value = try await body(connection)
             await connection.close()

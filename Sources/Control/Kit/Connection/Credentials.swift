@@ -16,6 +16,9 @@ struct Credentials: Decodable {
     /// The search path: the `make run` location, then the Debian package's.
     private static let paths = ["var/admin.json", "/etc/gala/admin.json"]
 
+    static let missingAdvice =
+        "Give --token, or put the administrator's credentials in \(paths.joined(separator: " or "))."
+
     /// Returns the first credentials that can be read.
     static func find(in paths: [String] = paths) -> Self? {
         for path in paths {
