@@ -116,7 +116,7 @@ import Testing
                 #expect(sections == ["Summary", "Gifts", "Tickets", "Guests", "Balance", "Edit"], "\(page.address)")
                 let names = page.entries(of: "Event") + page.entries(of: "Sections")
                 #expect(Set(names).count == names.count, "\(names)")
-                #expect(page.menu("Location").map(\.address) == [start], "\(page.address)")
+                #expect(page.menu("Breadcrumb").map(\.address) == [start], "\(page.address)")
             }
         }
     }
