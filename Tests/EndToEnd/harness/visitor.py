@@ -171,6 +171,9 @@ class Visitor:
         if not self.keyboard:
             return self.field(label).fill(text)
         self.tab_to(self.field(label))
+        if self.field(label).get_attribute("type") == "date":
+            # The order in which its parts are typed depends on the browser's language.
+            return self.field(label).fill(text)
         self.page.keyboard.press("Control+A")
         self.page.keyboard.type(text)
 
