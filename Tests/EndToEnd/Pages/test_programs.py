@@ -19,7 +19,7 @@ def open_organization(visitor, organization):
 
 
 def test_an_organizations_api_key_from_creation_to_revocation(scene):
-    manager, organization, _ = charity(scene, "kim")
+    manager, organization, _ = charity(scene, "key-keeper")
     api = f"/v1/organizations/{organization}"
     with scene.visitor(manager, width=PHONE) as kim:
         open_organization(kim, organization)
