@@ -2,8 +2,8 @@ internal import DomainCore
 internal import DomainDonors
 internal import KVStore
 
-/// A claim stays right if its giver is erased, and becomes wrong if staff assign the gift to somebody else. If both
-/// happen between two claims, the donors' records no longer show the reassignment. The declarations therefore do.
+/// An erasure leaves a claim valid, but reassigning the gift to another donor invalidates it. If both happen between
+/// two claims, the erasure deletes the evidence of the reassignment, so the declarations keep a copy.
 ///
 /// An entry counts only after an erasure, and is never removed. If staff reverse a reassignment and the giver is then
 /// erased, a claim is repaid that could have stayed.

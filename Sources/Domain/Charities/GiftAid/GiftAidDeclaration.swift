@@ -10,7 +10,7 @@ package struct GiftAidDeclarationID: Identifier {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A donor's permission to claim Gift Aid. What was declared never changes, and it outlives the donor's erasure.
+/// A donor's permission to claim Gift Aid. Its original terms are immutable, and it outlives the donor's erasure.
 package struct GiftAidDeclaration: Hashable, Sendable {
     package enum Method: UInt64, Hashable, Sendable, CaseIterable {
         case online = 1

@@ -14,7 +14,7 @@ package struct DonorBookChange: Sendable {
     /// `old` is nil for a new gift, and `new` for one whose import is undone.
     package let offlineGifts: [(old: OfflineGift?, new: OfflineGift?)]
     package let movedOnlineGifts: [TransferID]
-    /// The donor who had those gifts.
+    /// The donor of ``movedOnlineGifts`` before the move.
     package let formerDonor: DonorID?
     /// The donors that staff have merged or separated.
     package let regroupedDonors: [DonorID]
