@@ -5,6 +5,7 @@
 
 import contextlib
 import http.server
+import json
 import re
 import socket
 
@@ -61,19 +62,39 @@ def test_curl_fails_only_if_a_download_is_cut_off(host, caddy, examples, protoco
     assert not wrong, "\n".join(f"{name}: {reason}" for name, reason in wrong.items())
 
 
-def test_files_for_slow_clients_stay_within_the_memory_budget(cluster, client):
-    def held_mebibytes():
-        metrics = cluster.operator.send("GET", "/metrics").text
-        return int(re.search(r"^gala_http_held_bytes (\d+)", metrics, re.MULTILINE)[1]) >> 20
+def held_mebibytes(cluster):
+    metrics = cluster.operator.send("GET", "/metrics").text
+    return int(re.search(r"^gala_http_held_bytes (\d+)", metrics, re.MULTILINE)[1]) >> 20
 
-    user = client.sign_up("slow")
-    file = user.must("POST", "/v1/attachments?name=large", bytes(9 << 20))["id"]
-    request = f"GET /v1/attachments/{file} HTTP/1.1\r\nHost: node\r\nAuthorization: Bearer {user.token}\r\n\r\n"
+
+@contextlib.contextmanager
+def slow_clients(cluster, request):
+    """Sends the request on 12 connections, which read only the start of the response."""
     with contextlib.ExitStack() as stack:
         for _ in range(12):
             connection = stack.enter_context(socket.create_connection(cluster[1].address.split(":")))
             connection.sendall(request.encode())
             assert connection.recv(12) == b"HTTP/1.1 200"
+        yield
+    eventually(lambda: held_mebibytes(cluster) == 0, "the memory is released")
+
+
+def test_files_for_slow_clients_stay_within_the_memory_budget(cluster, client):
+    user = client.sign_up("slow")
+    file = user.must("POST", "/v1/attachments?name=large", bytes(9 << 20))["id"]
+    request = f"GET /v1/attachments/{file} HTTP/1.1\r\nHost: node\r\nAuthorization: Bearer {user.token}\r\n\r\n"
+    with slow_clients(cluster, request):
         # A quarter of the budget holds whole files. The other downloads hold one part each.
-        assert 9 <= held_mebibytes() <= 64 + 12
-    eventually(lambda: held_mebibytes() == 0, "the memory is released")
+        assert 9 <= held_mebibytes(cluster) <= 64 + 12
+
+
+def test_other_responses_count_against_the_memory_budget_until_they_are_sent(cluster):
+    cluster.operator.must("PUT", "/v1/kv/large", bytes(1_000_000))
+    # The response has 5 MiB, which is more than a socket buffers.
+    body = json.dumps({"reads": ["large"] * 4, "writes": [{"key": "small", "value": ""}]})
+    request = (
+        f"POST /v1/kv/transactions HTTP/1.1\r\nHost: node\r\nAuthorization: Bearer {cluster.operator.token}\r\n"
+        f"Content-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n{body}"
+    )
+    with slow_clients(cluster, request):
+        assert held_mebibytes(cluster) >= 12 * 5

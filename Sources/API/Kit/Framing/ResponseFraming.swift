@@ -18,9 +18,10 @@ package struct ResponseFraming: RouterMiddleware {
 
     package func handle(_ request: Request, context: APIContext, next: NextResponder) async throws -> Response {
         var response = try await next(request, context)
-        guard request.method != .head, needsSpool(response) else { return response }
-        let body = try await BodySpool.measure(response.body, within: budget) { await context.hasClientLeft() }
-        response.body = context.paced(body)
+        // The response to a HEAD request states the same length, but needs no copy of a stored file.
+        if request.method == .head, response.body.contentLength != nil { return response }
+        guard needsSpool(response) else { return response }
+        response.body = try await BodySpool.measure(response.body, within: budget) { await context.hasClientLeft() }
         return response
     }
 

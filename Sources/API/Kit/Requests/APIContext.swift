@@ -33,14 +33,17 @@ package struct APIContext: RequestContext {
         if channel.parent != nil { try await channel.eventLoop.submit {}.get() }
     }
 
-    /// Returns a body that waits for the connection between its parts. Otherwise all parts would be queued before the
+    /// Makes a large body wait for the connection between its parts. Otherwise all parts would be queued before the
     /// connection reports backpressure, and would leave the memory budget.
-    package func paced(_ body: ResponseBody) -> ResponseBody {
-        let paced = body.map { part in
+    func paced(_ response: Response) -> Response {
+        guard let length = response.body.contentLength, length > ResponseBody.partBytes else { return response }
+        let paced = response.body.map { part in
             try await awaitEventLoop()
             return part
         }
-        return ResponseBody(contentLength: body.contentLength) { try await paced.write($0) }
+        var response = response
+        response.body = ResponseBody(contentLength: length) { try await paced.write($0) }
+        return response
     }
 
     /// Returns whether the client has closed the connection. That does not cancel the request's task.

@@ -61,7 +61,7 @@ struct RoutedResource: Sendable {
             }
         }
         let response = try await handler.middleware.run(request, context, handler.respond)
-        return isHead ? response.createHeadResponse() : response
+        return isHead ? response.createHeadResponse() : context.paced(response)
     }
 }
 

@@ -37,8 +37,7 @@ package struct KeyValueRoutes: Sendable {
 
     /// The router treats a key that consists only of slashes as the collection path.
     private func pageOrValue(_ request: Request, _ context: APIContext) async throws -> Response {
-        try KeyInPath.key(request.uri.path) == nil
-            ? await page(request).paced(by: context) : await value(request, context)
+        try KeyInPath.key(request.uri.path) == nil ? await page(request) : await value(request, context)
     }
 
     package func value(_ request: Request, _ context: APIContext) async throws -> Response {

@@ -20,7 +20,7 @@ extension NamespaceRoutes {
         _ respond: @Sendable (RouteDependencies) async throws -> Response
     ) async throws -> Response {
         guard let id = context.caller?.key?.namespace, let view = service.lastView(of: NamespaceID(id)) else {
-            return try await respond(dependencies).paced(by: context)
+            return try await respond(dependencies)
         }
         do {
             try view.admit(context.channel)
@@ -35,16 +35,6 @@ extension NamespaceRoutes {
         }
         // The other methods of leases and locks are small, and must work when the memory is used up.
         let own = request.method == .get ? RouteDependencies(bodies: view.bodies, timestamps: timestamps) : dependencies
-        return try await respond(own).paced(by: context)
-    }
-}
-
-extension Response {
-    /// Keeps a large body within its reservation; see ``APIContext/paced(_:)``.
-    func paced(by context: APIContext) -> Response {
-        guard body.contentLength ?? 0 > ResponseBody.partBytes else { return self }
-        var response = self
-        response.body = context.paced(body)
-        return response
+        return try await respond(own)
     }
 }
