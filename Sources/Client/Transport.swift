@@ -7,14 +7,6 @@ import NIOPosix
 import NIOSSL
 import Synchronization
 
-/// Provides the bearer token.
-package protocol TokenSource: Sendable {
-    func current() async -> String?
-
-    /// Called after a node has refused the token. Returns whether there is a new one.
-    func renew(at endpoint: String) async -> Bool
-}
-
 /// Sends requests to the node that responded last, and moves on to the next one when it fails.
 ///
 /// Every request is repeated, so it must be safe to repeat.
@@ -140,7 +132,7 @@ package final class Transport: Sendable {
                 (failure, refusal) = (error, error)
             } catch {
                 try Task.checkCancellation()
-                if request.isWrite, !Self.neverArrived(error) { mayHaveEffect = true }
+                if request.isWrite, !Self.hadNoEffect(error) { mayHaveEffect = true }
                 let text = Self.text(error, authorityOption: options.authorityOption)
                 failure = refusal ?? ClientError(.unavailable, "\(endpoints[node]): \(text)")
             }
@@ -176,7 +168,7 @@ package final class Transport: Sendable {
         let response = try await client.execute(http, timeout: TimeAmount(request.timeout ?? options.requestTimeout))
         if response.status.code < 300 { return response }
         let problem = Array(try await response.body.collect(upTo: Self.maxBodyBytes).readableBytesView)
-        if response.status == .unauthorized, mayRenew, await token.renew(at: endpoint) {
+        if response.status == .unauthorized, mayRenew, try await token.renew(at: endpoint) {
             return try await attempt(request, at: endpoint, mayRenew: false)
         }
         throw ClientError(problem: problem, status: Int(response.status.code))
@@ -186,8 +178,12 @@ package final class Transport: Sendable {
         ClientError(.outcomeUnknown, "The write may have taken effect. The last attempt: \(last)", status: last.status)
     }
 
-    /// Whether an error shows that the request cannot have reached the node.
-    package static func neverArrived(_ error: any Error) -> Bool {
+    /// Whether an error shows that the node has not executed the request.
+    package static func hadNoEffect(_ error: any Error) -> Bool {
+        error is RenewalUnavailable || neverArrived(error)
+    }
+
+    private static func neverArrived(_ error: any Error) -> Bool {
         if error is NIOConnectionError || error is NIOSSLExtraError { return true }
         if case NIOSSLError.handshakeFailed = error { return true }
         if let error = error as? IOError {

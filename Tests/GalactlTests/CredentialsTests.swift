@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import GalaClient
 import NIOHTTP1
 import Synchronization
 import Testing
@@ -13,9 +14,23 @@ import Testing
 
     private static let problem =
         #"{"type": "urn:gala:problem:unauthenticated", "code": "unauthenticated", "title": "No."}"#
+    private static let unavailable =
+        #"{"type": "urn:gala:problem:unavailable", "code": "unavailable", "title": "No quorum."}"#
 
     private func credentials(_ text: String) throws -> Credentials {
         try JSONDecoder().decode(Credentials.self, from: Data(text.utf8))
+    }
+
+    /// Starts a node that refuses all requests until a login has succeeded.
+    private func node(loginStatus: Int) throws -> ScriptedNode {
+        let hasLoggedIn = Flag()
+        return try ScriptedNode { request in
+            if request == "POST /v1/sessions" {
+                hasLoggedIn.isSet.store(loginStatus == 201, ordering: .relaxed)
+                return (loginStatus, #"{"accessToken": "new", "tokenType": "Bearer", "expiresIn": 900}"#)
+            }
+            return hasLoggedIn.isSet.load(ordering: .relaxed) ? (200, "{}") : (401, Self.problem)
+        }
     }
 
     /// Runs a command with an expired token and returns the node's requests.
@@ -23,14 +38,7 @@ import Testing
         _ credentials: Credentials?,
         loginStatus: Int = 201
     ) async throws -> (status: Int, received: [String]) {
-        let hasLoggedIn = Flag()
-        let node = try ScriptedNode { request in
-            if request == "POST /v1/sessions" {
-                hasLoggedIn.isSet.store(loginStatus == 201, ordering: .relaxed)
-                return (loginStatus, #"{"accessToken": "new", "tokenType": "Bearer", "expiresIn": 900}"#)
-            }
-            return hasLoggedIn.isSet.load(ordering: .relaxed) ? (200, "{}") : (401, Self.problem)
-        }
+        let node = try node(loginStatus: loginStatus)
         defer { node.end() }
         let cluster = ClusterConnection(
             endpoints: [node.endpoint],
@@ -52,6 +60,58 @@ import Testing
         let refused = try await request(known, loginStatus: 401)
         #expect(refused.status == 401)
         #expect(refused.received == ["GET /v1/cluster", "POST /v1/sessions", "GET /v1/jobs"], "one try is enough")
+    }
+
+    @Test func aWriteFailsOverIfItsNodeCannotServeTheLogin() async throws {
+        let known = try credentials(#"{"username": "admin", "password": "correct horse", "token": "old"}"#)
+        let isolated = try ScriptedNode { $0 == "POST /v1/sessions" ? (503, Self.unavailable) : (401, Self.problem) }
+        let healthy = try node(loginStatus: 201)
+        defer { for node in [isolated, healthy] { node.end() } }
+        let cluster = ClusterConnection(
+            endpoints: [isolated.endpoint, healthy.endpoint],
+            token: "old",
+            credentials: known,
+            timeoutSeconds: 10
+        )
+        let response = try? await cluster.request(.POST, "/v1/jobs")
+        await cluster.close()
+        #expect(response?.endpoint == healthy.endpoint)
+        #expect(healthy.received == ["POST /v1/jobs", "POST /v1/sessions", "POST /v1/jobs"])
+    }
+
+    @Test func aBackupRetriesALoginThatWasUnavailable() async throws {
+        let known = try credentials(#"{"username": "admin", "password": "correct horse", "token": "old"}"#)
+        let (hasRecovered, hasLoggedIn) = (Flag(), Flag())
+        let node = try ScriptedNode { request in
+            guard request == "POST /v1/sessions" else {
+                return hasLoggedIn.isSet.load(ordering: .relaxed) ? (200, "{}") : (401, Self.problem)
+            }
+            guard hasRecovered.isSet.exchange(true, ordering: .relaxed) else { return (503, Self.unavailable) }
+            hasLoggedIn.isSet.store(true, ordering: .relaxed)
+            return (201, #"{"accessToken": "new"}"#)
+        }
+        defer { node.end() }
+        let cluster = ClusterConnection(
+            endpoints: [node.endpoint],
+            token: "old",
+            credentials: known,
+            timeoutSeconds: 10
+        )
+        await #expect(throws: Never.self) { try await BackupClient(cluster).checkAccess() }
+        await cluster.close()
+        #expect(node.received.count { $0 == "POST /v1/sessions" } == 2)
+    }
+
+    @Test func aLoginWithoutAResponseIsNoRefusal() async throws {
+        let known = try credentials(#"{"username": "admin", "password": "correct horse", "token": "old"}"#)
+        let silent = try SilentNode()
+        defer { silent.end() }
+        let cluster = ClusterConnection(endpoints: [], token: "old", credentials: known, timeoutSeconds: 1)
+        let error = await #expect(throws: RenewalUnavailable.self) {
+            try await cluster.renew(at: "http://127.0.0.1:\(silent.port)")
+        }
+        await cluster.close()
+        #expect(error?.description.hasSuffix("in time (during the login that renews the token)") == true)
     }
 
     @Test func anExplicitTokenIsNotReplaced() async throws {

@@ -1,5 +1,6 @@
 import BackupFormat
 import FoundationEssentials
+import GalaClient
 import NIOHTTP1
 import Synchronization
 
@@ -213,8 +214,10 @@ final class BackupClient: FollowedCluster {
                     failure = .failed("\(endpoint): \(ClusterConnection.problem(response))")
                     if let final = Self.finalError(response, failure) { throw final }
                 } catch  where !(error is Failure || error is SnapshotExpired) {
-                    // A proxy has responded, so its node may be restarting.
-                    if error is UnrecognizedResponse { current.withLock { $0 = $0 ?? index } }
+                    // The node or its proxy has responded, so the outage may be short.
+                    if error is UnrecognizedResponse || error is RenewalUnavailable {
+                        current.withLock { $0 = $0 ?? index }
+                    }
                     failure = .unreachable("\(endpoint): \(ClusterConnection.text(error))")
                 }
             }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import FoundationEssentials
+import GalaClient
 import NIOHTTP1
 
 struct Doctor: AsyncParsableCommand {
@@ -59,7 +60,7 @@ struct Doctor: AsyncParsableCommand {
                     setup += try await checks(at: "/v1/cluster/checks", endpoint, cluster)
                 } catch {
                     // A node that rejects the token is still reachable.
-                    if error is Failure { isAnyReached = true }
+                    if error is Failure || error is RenewalUnavailable { isAnyReached = true }
                     let reason = (error as? Failure).map(\.description) ?? ClusterConnection.text(error)
                     findings.append(Finding(subject: endpoint, isGood: false, text: reason))
                 }

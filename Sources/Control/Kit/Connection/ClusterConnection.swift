@@ -76,7 +76,7 @@ struct ClusterConnection {
             do {
                 response = try await request(endpoint, method, path, headers: headers, body: body, progress: progress)
             } catch {
-                guard method == .GET || isSafeToRetry || Transport.neverArrived(error) else {
+                guard method == .GET || isSafeToRetry || Transport.hadNoEffect(error) else {
                     throw Failure.failed("\(endpoint): \(Self.text(error)); the outcome is unknown")
                 }
                 last = .unreachable("\(endpoint): \(Self.text(error))")
@@ -92,7 +92,7 @@ struct ClusterConnection {
 
     /// Sends a request to one node and returns its response, whatever the status.
     ///
-    /// - Throws: A transport error, or ``UnrecognizedResponse``.
+    /// - Throws: A transport error, `RenewalUnavailable` or ``UnrecognizedResponse``.
     func request(
         _ endpoint: String,
         _ method: HTTPMethod,
@@ -103,7 +103,7 @@ struct ClusterConnection {
     ) async throws -> Response {
         let response = try await send(endpoint, method, path, headers, body, progress)
         // A 401 had no effect, so it is safe to retry. For a login it means that the password is wrong.
-        guard response.status == 401, path != "/v1/sessions", await renew(at: endpoint)
+        guard response.status == 401, path != "/v1/sessions", try await renew(at: endpoint)
         else { return response }
         return try await send(endpoint, method, path, headers, body, progress)
     }
@@ -160,9 +160,9 @@ struct ClusterConnection {
 extension ClusterConnection: TokenSource {
     func current() async -> String? { await token.text }
 
-    func renew(at endpoint: String) async -> Bool {
+    func renew(at endpoint: String) async throws(RenewalUnavailable) -> Bool {
         var request = HTTPClientRequest(url: endpoint + "/v1/sessions")
         request.tlsConfiguration = authorities?.replacement()
-        return await token.renew(request, client, timeout: timeout)
+        return try await token.renew(request, client, timeout: timeout)
     }
 }
