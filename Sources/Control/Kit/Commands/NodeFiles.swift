@@ -66,7 +66,9 @@ struct NodeFiles: ParsableArguments {
             let exists = PrivateFile.exists("\(directory)/node.json")
             try write(node, listen: listen, http: http, settings, authority)
             if exists {
-                printError("\(directory)/node.json is kept as it is: to apply other options, delete it and repeat")
+                printError(
+                    "\(directory)/node.json is kept: to apply --settings, --installed or --host, delete it and repeat"
+                )
             } else if template == nil {
                 printError("node.json has no settings for mail or payments: add the other nodes', or use --settings")
             }
