@@ -297,6 +297,15 @@ extension Browser.Window {
             #expect(choosing.html.contains(#"<option value="\#(page)">"#))
             try await admin.send(choosing.form(), ["order" + second: page]).shows("There are no posts")
             try await rita.open(page).shows("So quick")
+
+            for number in 3...23 { _ = try await api.socialPost("\(number)", "Thank you") }
+            let later = try await admin.follow("More", on: admin.open("/console/dispatch/posts"))
+            let cursor = try #require(later.address.firstMatch(of: /cursor=[^&]+/)).output
+            let row = try later.form("/console/dispatch/posts?send&\(cursor)")
+            let field = "order" + (try #require(row.fields["post"]))
+            expect(try await admin.send(row, [field: "rita"]).html.contains(#"<option value="\#(page)">"#))
+            // He was this order's helper.
+            try await admin.send(row, [field: "alan"]).shows("There is no order")
         }
     }
 }

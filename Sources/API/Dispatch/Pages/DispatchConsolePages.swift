@@ -151,6 +151,7 @@ struct DispatchConsolePages: DispatchPageGroup {
 
         let filters: [MenuLink]
         let status: String
+        let action: String
         let rows: [Row]
         let more: String?
     }
@@ -164,8 +165,9 @@ struct DispatchConsolePages: DispatchPageGroup {
         guard let post = call.form.text("post"), let name = call.form.text("order" + post).flatMap({ Username($0) }),
             let user = try await database.snapshot().userID(named: name)
         else { return [] }
-        let orders = try await platform.orders.recent(of: user, for: call.actor(), PageRequest(limit: 20))
-        return orders.items.map { DispatchRow($0, now: now) }
+        // The list also has the orders that the user has served as a helper.
+        let orders = try await platform.orders.recent(of: user, for: call.actor(), PageRequest(limit: 200))
+        return orders.items.filter { $0.order.requester == user }.prefix(20).map { DispatchRow($0, now: now) }
     }
 
     @Sendable private func showPosts(_ call: PageCall) async throws -> PageReply {
@@ -195,6 +197,7 @@ struct DispatchConsolePages: DispatchPageGroup {
                 ),
             ],
             status: status.name,
+            action: call.rowAction,
             rows: rows,
             more: more
         )

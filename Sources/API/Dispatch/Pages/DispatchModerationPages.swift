@@ -65,6 +65,7 @@ struct DispatchModerationPages: DispatchPageGroup {
             let reason: LabelledField
         }
 
+        let action: String
         var rows: [Row] = []
         var none: String?
         var more: String?
@@ -78,7 +79,7 @@ struct DispatchModerationPages: DispatchPageGroup {
     }
 
     @Sendable private func showOrders(_ call: PageCall) async throws -> PageReply {
-        var view = Bills()
+        var view = Bills(action: call.rowAction)
         if let typed = call.form.text("user"), let id = try await user(typed) {
             let page = try await platform.orders.unpaid(of: id, for: call.actor(), call.page(limit: 20))
             view.rows = page.items.map(\.order).map { order in

@@ -53,6 +53,9 @@ package struct PageCall: Sendable {
         page.next.map { "\(request.uri.path)?cursor=\(Lists.cursor(to: $0, of: request))" }
     }
 
+    /// The action of a form in a list's row. If the form is rejected, the same page of the list is redisplayed.
+    package var rowAction: String { "?send" + (query["cursor"].map { "&cursor=" + URLText.encoded($0) } ?? "") }
+
     /// Parses and validates the form with `fields`; see ``Form``.
     ///
     /// - Throws: The validation errors, which redisplay the page.

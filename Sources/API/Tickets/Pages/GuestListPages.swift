@@ -108,7 +108,7 @@ struct GuestListPages: PageGroup {
         let view = View(
             event: event.id.description,
             path: call.request.uri.path,
-            action: "?send" + (call.query["cursor"].map { "&cursor=" + URLText.encoded($0) } ?? ""),
+            action: call.rowAction,
             gateQuery: URLText.encoded(DoorPages.gate(call)),
             isAtDoor: isAtDoor,
             isOrganizer: isOrganizer,
