@@ -81,15 +81,15 @@ extension LeaderBalance.View {
         lagging: [UInt64] = [],
         domainFrom: Int = .max
     ) {
+        let successors = (1...UInt64(nodes)).filter { $0 != node && !lagging.contains($0) }.map { NodeID($0) }
         self.init(
             node: NodeID(node),
             members: (1...UInt64(nodes)).map { Member(id: NodeID($0), mayLead: up.contains($0)) },
             partitions: leaders.enumerated().map { place, leader in
-                let successors = (1...UInt64(nodes)).filter { $0 != leader && !lagging.contains($0) }
-                return Partition(
+                Partition(
                     id: PartitionID(UInt64(place + 1)),
                     leader: leader.map { NodeID($0) },
-                    successors: leader == node ? successors.map { NodeID($0) } : [],
+                    successors: leader == node ? successors : [],
                     hasDomainKeys: place >= domainFrom
                 )
             }
