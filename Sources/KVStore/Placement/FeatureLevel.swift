@@ -15,7 +15,7 @@
 /// | 5 | namespaces, API keys, feeds of every write, reverse scans |
 /// | 6 | reads without values, the index by time, counted puts, closed leases, large values |
 ///
-/// Levels 1 to 5 are released, so their formats are fixed. A new format belongs to level 6.
+/// Levels 1 to 6 are released, so their formats are fixed. A new format belongs to level 7.
 public struct FeatureLevel: Hashable, Comparable, Sendable, ExpressibleByIntegerLiteral, CustomStringConvertible {
     /// At least 1.
     public let rawValue: UInt32
@@ -23,7 +23,7 @@ public struct FeatureLevel: Hashable, Comparable, Sendable, ExpressibleByInteger
     /// The level of the first release, and of any node that advertises no levels.
     public static let first: FeatureLevel = 1
     /// The newest level that this program supports.
-    public static let newest: FeatureLevel = 6
+    public static let newest: FeatureLevel = 7
     /// The level from which a primary commits without preparing, prepared parts are packed, and cleanup is batched.
     static let primaryCommits: FeatureLevel = 4
     /// The level of the key-value service, and of the requests between nodes that it needs.
