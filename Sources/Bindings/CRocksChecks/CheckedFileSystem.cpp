@@ -7,6 +7,7 @@
 
 #include "CRocksChecks.h"
 #include "ReadMonitor.h"
+#include "TableFile.h"
 #include "TableFormat.h"
 #include "Unwrap.h"
 
@@ -41,13 +42,7 @@ public:
         return status;
     }
 
-    /// Only a hint. If it were reported as unsupported, iterators would read several blocks at once.
-    IOStatus Prefetch(uint64_t offset, size_t bytes, const IOOptions &options, IODebugContext *debug) override {
-        target()->Prefetch(offset, bytes, options, debug).PermitUncheckedError();
-        return IOStatus::OK();
-    }
-
-private:
+    private:
     const TableFormat format_;
 };
 
@@ -90,8 +85,10 @@ public:
                                  std::unique_ptr<FSRandomAccessFile> *result, IODebugContext *debug) override {
         if (!Slice(path).ends_with(".sst")) return target()->NewRandomAccessFile(path, options, result, debug);
         TableFormat format;
-        IOStatus status = TableFormat::read(*target(), path, format);
-        if (status.ok()) status = target()->NewRandomAccessFile(path, options, result, debug);
+        // RocksDB tolerates some failures while it opens a table, so a cache-only read must not begin that.
+        IOStatus status = checkDiskAccess();
+        if (status.ok()) status = TableFormat::read(*target(), path, format);
+        if (status.ok()) status = openTableFile(path, result);
         if (status.ok()) *result = std::make_unique<CheckedFile>(std::move(*result), std::move(format));
         if (ReadMonitor *monitor = ReadMonitor::current()) {
             if (status.ok()) monitor->beginOpening(result->get());

@@ -43,6 +43,9 @@ public final class Store {
 
     let log: WriteAheadLog
     let engine: any Engine
+    /// Nil unless a loop drives the store. All reads are then made on the caller's thread.
+    var readPool: ReadPool? { didSet { cacheOnly = CacheOnlyScope(engine as? any CachingEngine) } }
+    private(set) var cacheOnly = CacheOnlyScope.unrestricted
     /// Shared by all replicas.
     let versions = VersionCache()
     let journal: ChangeJournal

@@ -3,7 +3,7 @@ public import KVStore
 internal import NIOCore
 internal import NIOPosix
 
-/// Runs a node's store loop and peer connections on one thread, and blocking work on one thread per worker.
+/// Runs a node's store loop and peer connections on one thread, and blocking work on other threads.
 ///
 ///     any thread ── enqueue ──▶ inbox ─┐  one lock per batch
 ///     timers ──────────────────────────┼──▶ the loop thread: round after round, connections in between
@@ -21,7 +21,7 @@ internal import NIOPosix
 ///
 /// **Shutdown.** ``end()`` drains the inbox, the workers' jobs and their completions. Timers that are not yet due are
 /// dropped, as are actions submitted afterwards.
-public final class LoopThread: LoopExecutor, Sendable {
+public final class LoopThread: LoopExecutor, ConcurrentReadExecutor, Sendable {
     /// Avoids the reabstraction thunk that Swift allocates for each element of an array of closures.
     private struct Action {
         let run: () -> Void
@@ -42,7 +42,8 @@ public final class LoopThread: LoopExecutor, Sendable {
     private let group: MultiThreadedEventLoopGroup
     private let inbox = Monitor(Inbox())
     private let local = LocalQueue()
-    private let workers: [LoopWorker: WorkerThread]
+    private let workers: [LoopWorker: WorkerThreads]
+    private let readers: WorkerThreads
     private let counters: NodeCounters
 
     /// Starts the threads.
@@ -54,10 +55,15 @@ public final class LoopThread: LoopExecutor, Sendable {
         group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         eventLoop = group.next()
         self.counters = counters
-        var workers: [LoopWorker: WorkerThread] = [:]
-        for worker in LoopWorker.allCases { workers[worker] = WorkerThread(name: "\(name)-\(worker)") }
+        var workers: [LoopWorker: WorkerThreads] = [:]
+        for worker in LoopWorker.allCases { workers[worker] = WorkerThreads(name: "\(name)-\(worker)") }
         self.workers = workers
-        eventLoop.execute { NamedThread.name(name) }
+        // Enough for 64,000 reads a second from a disk that takes 1 ms for each.
+        readers = WorkerThreads(name: "read-pool", maxCount: 64)
+        eventLoop.execute {
+            NamedThread.name(name)
+            RocksEngine.markLoopThread()
+        }
     }
 
     // MARK: Submitting work
@@ -103,13 +109,23 @@ public final class LoopThread: LoopExecutor, Sendable {
         completion: @escaping () -> Void
     ) {
         guard let thread = workers[worker] else { preconditionFailure("there is a thread for each worker") }
+        perform(on: thread, work, completion: completion)
+    }
+
+    package var maxConcurrentReads: Int { readers.maxCount }
+
+    package func performRead(_ work: @escaping () -> Void, completion: @escaping () -> Void) {
+        perform(on: readers, work, completion: completion)
+    }
+
+    private func perform(on threads: WorkerThreads, _ work: @escaping () -> Void, completion: @escaping () -> Void) {
         let accepted = inbox.withLock { inbox in
             if inbox.isOver { return false }
             inbox.pendingWork += 1
             return true
         }
         guard accepted else { return }
-        thread.perform { [self] in
+        threads.perform { [self] in
             work()
             submit(completion, updating: { $0.pendingWork -= 1 })
         }
@@ -124,6 +140,7 @@ public final class LoopThread: LoopExecutor, Sendable {
         submit({}, updating: { $0.isEnding = true })
         inbox.wait { inbox, _ in inbox.isOver ? () : nil }
         for worker in LoopWorker.allCases { workers[worker]?.end() }
+        readers.end()
         do {
             try group.syncShutdownGracefully()
         } catch {

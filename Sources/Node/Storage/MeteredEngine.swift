@@ -1,12 +1,14 @@
 internal import KVStore
 
 /// Wraps an engine to count writes and lookups. Reads through snapshots are not counted.
-final class MeteredEngine: Engine, SkipLimitingReader {
+final class MeteredEngine: CachingEngine, SkipLimitingReader {
     let base: any Engine
+    private let cachingBase: (any CachingEngine)?
     private let counters: NodeCounters
 
     init(_ base: any Engine, _ counters: NodeCounters) {
         self.base = base
+        cachingBase = base as? any CachingEngine
         self.counters = counters
     }
 
@@ -43,6 +45,7 @@ final class MeteredEngine: Engine, SkipLimitingReader {
         return try base.limitedIterator(over: range, maxSkipped: maxSkipped)
     }
 
+    func setCacheOnly(_ isCacheOnly: Bool) -> Bool { cachingBase?.setCacheOnly(isCacheOnly) ?? false }
     func persistedValue(of key: [UInt8]) throws(EngineError) -> [UInt8]? { try base.persistedValue(of: key) }
 
     func flush() throws(EngineError) { try base.flush() }

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 int fdatasync(int descriptor) {
@@ -15,9 +16,22 @@ int fdatasync(int descriptor) {
     return syscall(SYS_fdatasync, descriptor);
 }
 
-ssize_t pread(int descriptor, void *buffer, size_t count, off_t offset) {
+static int is_unreadable(int descriptor) {
     struct stat faulty, file;
-    if (stat("fail-read", &faulty) == 0 && fstat(descriptor, &file) == 0 && faulty.st_ino == file.st_ino) {
+    return stat("fail-read", &faulty) == 0 && fstat(descriptor, &file) == 0 && faulty.st_ino == file.st_ino;
+}
+
+// A page that cannot be read is not in the page cache.
+ssize_t preadv2(int descriptor, const struct iovec *buffers, int count, off_t offset, int flags) {
+    if (is_unreadable(descriptor)) {
+        errno = flags & RWF_NOWAIT ? EAGAIN : EIO;
+        return -1;
+    }
+    return syscall(SYS_preadv2, descriptor, buffers, count, offset, 0, flags);
+}
+
+ssize_t pread(int descriptor, void *buffer, size_t count, off_t offset) {
+    if (is_unreadable(descriptor)) {
         errno = EIO;
         return -1;
     }

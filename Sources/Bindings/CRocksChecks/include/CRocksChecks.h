@@ -1,9 +1,10 @@
 #pragma once
 
-// Detects damaged tables where RocksDB's C API cannot. See docs/decisions/0146.
+// Detects damaged tables and cache misses where RocksDB's C API cannot. See docs/decisions/0146 and 0176.
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #ifdef __cplusplus
 extern "C" {
@@ -32,6 +33,25 @@ struct rocksdb_iterator_t *gala_create_checked_iterator(struct rocksdb_t *databa
 /// `proceed` is called after each read, with its size. It may block, and cancels the verification by returning false.
 /// On failure or cancellation, `*error` is set to a message that the caller frees with `rocksdb_free`.
 void gala_verify_table(const char *path, bool (*proceed)(void *context, size_t bytes), void *context, char **error);
+
+/// The text of the I/O error with which a cache-only read fails.
+#define GALA_NOT_CACHED "not cached"
+
+/// Sets whether the calling thread's table reads fail instead of waiting for the disk. Returns the previous setting.
+bool gala_set_cache_only(bool isCacheOnly);
+
+/// Returns whether the calling thread's last lookup has failed in that way, in which case its result must be ignored.
+/// Call it once after each lookup.
+bool gala_take_cache_miss(void);
+
+/// Counts the calling thread's disk reads separately.
+void gala_mark_loop_thread(void);
+
+typedef struct {
+    uint64_t cache_hits, cache_misses, disk_reads, loop_disk_reads;
+} gala_read_counts_t;
+
+gala_read_counts_t gala_read_counts(void);
 
 #ifdef __cplusplus
 }

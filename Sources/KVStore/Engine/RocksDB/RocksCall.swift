@@ -1,3 +1,4 @@
+import CRocksChecks
 import CRocksDB
 
 /// Calls RocksDB and converts its error string to an ``EngineError``. The string is always freed.
@@ -14,7 +15,9 @@ func rocks<R>(
 extension EngineError {
     /// Parses RocksDB's `Status::ToString()`: a fixed prefix for the kind of error, then details.
     init(rocksDB text: String) {
-        if text.hasPrefix("Corruption") {
+        if text == "IO error: " + GALA_NOT_CACHED {
+            self = .notCached
+        } else if text.hasPrefix("Corruption") {
             self = .corruption(text)
         } else if text.contains("No space left on device") || text.contains("Max allowed space") {
             self = .noSpace(text)

@@ -1,3 +1,4 @@
+import CRocksChecks
 import CRocksDB
 import Glibc
 
@@ -84,11 +85,15 @@ final class RocksDatabase: @unchecked Sendable {
         _ body: (Span<UInt8>) -> R
     ) throws(EngineError) -> R? {
         Self.disablePerfCounters()
-        let found = try rocks { error in
-            key.withCharacters { rocksdb_get_pinned(pointer, reads, $0, $1, error) }
+        var message: UnsafeMutablePointer<CChar>?
+        let found = key.withCharacters { rocksdb_get_pinned(pointer, reads, $0, $1, &message) }
+        defer {
+            if let found { rocksdb_pinnableslice_destroy(found) }
+            if let message { rocksdb_free(message) }
         }
+        if gala_take_cache_miss() { throw .notCached }
+        if let message { throw EngineError(rocksDB: String(cString: message)) }
         guard let found else { return nil }
-        defer { rocksdb_pinnableslice_destroy(found) }
         var count = 0
         let start = rocksdb_pinnableslice_value(found, &count)
         return withRocksBytes(start, count, body)

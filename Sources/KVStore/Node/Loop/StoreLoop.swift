@@ -63,6 +63,7 @@ public final class StoreLoop {
     let environment: Environment
     let options: StoreLoopOptions
     package let engine: any Engine
+    let readPool: ReadPool
     let logDirectory: any DiskDirectory
     private let onFailure: (StoreError) -> Void
     let onNotice: (StoreNotice) -> Void
@@ -156,6 +157,7 @@ public final class StoreLoop {
         self.view = view
         self.onNotice = onNotice
         self.onFailure = onFailure
+        readPool = ReadPool(environment.executor) { [weak handle] in handle?.loop?.wake() }
         placement = Placement(options.placement)
         incarnation = environment.entropy.next()
         liveness = NodeLiveness(peers, silenceTicks: options.store.raft.electionTicks)
@@ -183,6 +185,7 @@ public final class StoreLoop {
             throw .store(error)
         }
         logBytesAtFlush = store.logBytes
+        store.readPool = readPool
         handle.loop = self
         transactions.beginServing()
         if refusal != nil {
@@ -431,6 +434,7 @@ public final class StoreLoop {
     package func fail(_ error: StoreError) {
         guard state != .over else { return }
         state = .over
+        readPool.close()
         onFailure(error)
     }
 }

@@ -32,7 +32,7 @@ extension StateMachineError {
     /// not fix. False for errors that concern only the caller, and for a closed or full engine.
     var endsStore: Bool {
         switch self {
-        case .engine(.corruption), .engine(.inputOutput), .engine(.refused), .damaged: true
+        case .engine(.corruption), .engine(.inputOutput), .engine(.refused), .damaged: !isCacheMiss
         default: false
         }
     }
