@@ -47,7 +47,7 @@ public final class Store {
     var readPool: ReadPool? { didSet { cacheOnly = CacheOnlyScope(engine as? any CachingEngine) } }
     private(set) var cacheOnly = CacheOnlyScope.unrestricted
     /// Shared by all replicas.
-    let versions = VersionCache()
+    let versions: VersionCache
     let journal: ChangeJournal
     var random: SeededGenerator
     var phase = Phase.idle
@@ -157,6 +157,7 @@ public final class Store {
         self.log = log
         self.engine = engine
         self.options = options
+        versions = VersionCache(limitBytes: options.versionCacheBytes)
         journal = ChangeJournal(limitBytes: options.journalBytes)
         random = SeededGenerator(seed: seed)
         if let found { try recover(found) }

@@ -43,6 +43,8 @@ public struct StoreOptions: Sendable, Hashable {
     public var snapshotRetryTicks = 20
     /// The time without progress after which either side abandons a snapshot, in ticks.
     public var snapshotTimeoutTicks = 500
+    /// The memory for the latest versions of recently used keys.
+    package var versionCacheBytes = 16 << 20
     /// The memory for the keys of the latest writes, which spare change feeds a scan of the partition.
     package var journalBytes = 32 << 20
 
