@@ -51,7 +51,7 @@ import Testing
         let seeds: ClosedRange<UInt64> = 1...6
         let awake = try seeds.map { try failover(after: fault, seed: $0, quiesceTicks: nil) }
         let asleep = try seeds.map { try failover(after: fault, seed: $0, quiesceTicks: 200) }
-        // The means of random timeouts differ a little, and followers learn of a stall 100 ms late.
+        // The means of random timeouts differ a little.
         let allowance = Duration.milliseconds(fault == .stalledDisk ? 250 : 50)
         let (usual, quiesced) = (awake.reduce(.zero, +) / seeds.count, asleep.reduce(.zero, +) / seeds.count)
         #expect(quiesced <= usual + allowance, "\(asleep) against \(awake)")

@@ -79,7 +79,7 @@ import Testing
             """
         )
         script.finish()
-        #expect(script.outcome(of: "V") == .failed(.conflict(key: key("a"))))
+        #expect(script.outcome(of: "V") == .failed(.interrupted))
         #expect(script.stored("a") == nil && script.stored("x") == nil)
     }
 

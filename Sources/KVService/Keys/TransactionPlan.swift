@@ -104,6 +104,7 @@ struct TransactionPlan {
     /// Converts a final rejection by the store. Other errors are returned as they are.
     func mapped(_ error: TransactionError) -> any Error {
         switch error {
+        case .conflict(key: []): TransactionError.overloaded
         case .conflict(let key): ServiceError(.conflict, key: store.scope.known(key) ?? [])
         case .refused(_, let key) where key == request.identity.map({ store.recordKey(of: $0.id) }):
             ServiceError(.idReused)

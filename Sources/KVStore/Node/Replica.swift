@@ -14,6 +14,8 @@ final class Replica {
     /// The tick until which a follower may defer applying; see ``StoreOptions/followerApplyTicks``.
     var nextApplication = 0
     var commands = PendingCommands()
+    /// The first unapplied entry when the replica was last seen to have any, and the tick since which that is so.
+    var applyWait: (index: LogIndex, since: Int)?
     /// The snapshot being received.
     var incoming: IncomingSnapshot?
     /// A complete snapshot that the core's next write installs.

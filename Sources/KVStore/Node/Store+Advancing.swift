@@ -12,18 +12,13 @@ public struct AdvancedTurn: Sendable {
 /// would otherwise delay every step of a request: a leader's new entries, heartbeats and their replies, and the result
 /// after a commit.
 extension Store {
-    /// The number of ticks for which a turn may be advanced. After that, the replicas stay silent until the sync ends:
-    /// a leader with a stalled disk can apply nothing new and must lose its leadership.
-    static var advancingTicks: Int { 2 }
-
     /// Whether ``advance()`` may be called and may have work to do.
     ///
     /// A turn that has collected a notice is not advanced: until the notice is delivered, the runtime could mistake a
     /// follower for a leader. A notice raised during the sync holds back only its replica's messages. Entries are still
     /// applied, as in ``complete()``.
     public var canAdvance: Bool {
-        isFed && phase == .prepared && needsSync && !awaitsSpace && notices.isEmpty
-            && now - turnStart <= Self.advancingTicks
+        isFed && phase == .prepared && needsSync && !isLogStalled && notices.isEmpty
     }
 
     /// Applies entries that are committed and locally durable, and returns their results and the messages that do not

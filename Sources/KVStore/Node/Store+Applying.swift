@@ -78,14 +78,15 @@ extension Store {
         if replica.core.role == .follower { pass.followers.append((replica, bytes)) }
     }
 
-    // MARK: Followers
+    // MARK: Postponing
 
     private func mayPostpone(_ replica: Replica) -> Bool {
-        now < replica.nextApplication && replica.core.role == .follower && replica.reads.isEmpty
+        if lacksWriteBuffers(for: replica.partition) { return true }
+        return now < replica.nextApplication && replica.core.role == .follower && replica.reads.isEmpty
             && replica.commands.isEmpty
     }
 
-    /// Requeues a postponed follower once its entries can no longer be deferred.
+    /// Requeues a postponed replica once its entries can no longer be deferred.
     func resumeApplying(_ partition: PartitionID) {
         guard postponed.contains(partition), let replica = replicas[partition], !mayPostpone(replica) else { return }
         postponed.remove(partition)

@@ -70,6 +70,7 @@ extension Store {
         tickOutgoing()
         tickIncoming()
         if awaitsSpace { dropMessages() }
+        if awaitsWriteBuffers { writeStallTicks += 1 }
     }
 
     /// Reports that nothing was received from a node, on any connection, for an election timeout.

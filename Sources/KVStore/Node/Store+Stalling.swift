@@ -1,15 +1,38 @@
 internal import Raft
 
-/// A leader whose disk stalls must lose its leadership. Its followers notice that by the missing heartbeats, but those of
-/// a quiesced group expect none, and the node's keepalives go on.
+/// A busy disk costs no leadership, but one that makes no progress for ``StoreOptions/stallTicks`` does.
+///
+///     the log is busy          heartbeats go on ──▶ stall: the replicas fall silent, and the followers elect a leader
+///     entries are not applied  they wait in the log ──▶ stall: see `StoreLoop+Stalling`
 extension Store {
-    /// Returns heartbeats that wake the quiesced groups which this node leads, once for each turn or maintenance that
-    /// has lasted for two heartbeat intervals. Call it after every tick.
-    func wakeGroupsIfStalled() -> [StoreMessage] {
-        guard phase != .idle, now - turnStart == 2 * options.raft.heartbeatTicks, options.raft.quiesceTicks != nil
-        else {
-            return []
+    // MARK: The log
+
+    /// Whether the current turn or maintenance has lasted so long that the replicas must stay silent until it ends.
+    var isLogStalled: Bool { awaitsSpace || now - turnStart >= options.stallTicks }
+
+    /// Returns the heartbeats that cannot wait for the end of the current turn or maintenance. Call it after every tick.
+    func takeHeartbeatsIfBusy() -> [StoreMessage] {
+        guard phase != .idle else { return [] }
+        let busyTicks = now - turnStart
+        if busyTicks == options.stallTicks || awaitsSpace && busyTicks == 2 * options.raft.heartbeatTicks {
+            return wakeLedGroups()
         }
+        // A short turn ends in time to send them with its other messages.
+        guard busyTicks > 1, !isLogStalled else { return [] }
+        var heartbeats = Outbox()
+        for partition in ready.ids {
+            guard let replica = replicas[partition] else { continue }
+            for envelope in replica.core.takeHeartbeats() where !replica.withholds(envelope) {
+                heartbeats.add(envelope)
+            }
+        }
+        return heartbeats.takeAll()
+    }
+
+    /// The followers of a quiesced group expect no heartbeats, and the node's keepalives go on, so they would never
+    /// notice the silence.
+    private func wakeLedGroups() -> [StoreMessage] {
+        guard options.raft.quiesceTicks != nil else { return [] }
         var heartbeats = Outbox()
         for partition in ids.ids {
             guard let replica = replicas[partition], replica.core.role == .leader else { continue }
@@ -17,5 +40,24 @@ extension Store {
             touched(replica)
         }
         return heartbeats.takeAll()
+    }
+
+    // MARK: The engine
+
+    var writeBacklog: WriteBacklog { bufferingEngine?.writeBacklog ?? WriteBacklog() }
+
+    /// Whether a partition must not apply now. Its backlog takes no memory beyond ``RaftOptions/entryCacheBytes``.
+    func lacksWriteBuffers(for partition: PartitionID) -> Bool {
+        writeBacklog.buffers >= (partition == StoreLoop.metaPartition ? .full : .reserved)
+    }
+
+    var awaitsWriteBuffers: Bool { postponed.ids.contains(where: lacksWriteBuffers) }
+
+    /// Returns for how many ticks a replica has had entries to apply and applied none, as far as earlier calls show.
+    func observeApplyWait(of replica: Replica) -> Int {
+        guard let index = replica.applying?.first else { return 0 }
+        if let wait = replica.applyWait, wait.index == index { return now - wait.since }
+        replica.applyWait = (index, now)
+        return 0
     }
 }

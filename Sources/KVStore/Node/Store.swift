@@ -40,9 +40,13 @@ public final class Store {
     public internal(set) var recovery = StoreRecovery()
     /// Counts of dropped messages.
     public internal(set) var drops = DropCounts()
+    /// The total time for which committed entries have waited for the engine's write buffers.
+    package internal(set) var writeStallTicks = 0
 
     let log: WriteAheadLog
     let engine: any Engine
+    /// The same engine, if its writes can block.
+    let bufferingEngine: (any BufferingEngine)?
     /// Nil unless a loop drives the store. All reads are then made on the caller's thread.
     var readPool: ReadPool? { didSet { cacheOnly = CacheOnlyScope(engine as? any CachingEngine) } }
     private(set) var cacheOnly = CacheOnlyScope.unrestricted
@@ -69,7 +73,7 @@ public final class Store {
     var awake = SortedIDs()
     /// Replicas with committed entries to apply, in FIFO order and without duplicates.
     var applyQueue: Deque<PartitionID> = []
-    /// Followers that are deferring their committed entries. They are not in the apply queue.
+    /// Replicas that defer their committed entries, or wait for write buffers. They are not in the apply queue.
     var postponed = SortedIDs()
     /// The replicas that may be computing a checksum.
     var scanning = SortedIDs()
@@ -156,6 +160,7 @@ public final class Store {
         self.node = node
         self.log = log
         self.engine = engine
+        bufferingEngine = engine as? any BufferingEngine
         self.options = options
         versions = VersionCache(limitBytes: options.versionCacheBytes)
         journal = ChangeJournal(limitBytes: options.journalBytes)

@@ -22,6 +22,8 @@ public struct StoreOptions: Sendable, Hashable {
     /// How long an up-to-date follower defers applying entries in order to batch them, in ticks. Entries are not
     /// deferred while a request waits for them. Stale reads lag by up to this much more.
     public var followerApplyTicks = 0
+    /// How long a leader may be unable to sync or to apply before it gives up its leadership, in ticks.
+    package var stallTicks = 300
     /// The number of applied entries that a replica's log retains for lagging followers.
     public var keptEntries = 10_000
     /// If the retained entries of all replicas exceed this many bytes, flushed entries are no longer retained, and a

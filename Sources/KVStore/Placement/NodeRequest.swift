@@ -135,6 +135,8 @@ public struct NodeState: Hashable, Sendable {
     var usage: NodeUsage?
     /// Whether the node is near the point at which it sheds writes.
     var isDiskTight = false
+    /// Whether committed entries are waiting for the disk, so that the node should be given no leadership.
+    var isStalled = false
 
     var room: DiskSpace { isFull ? .nothing : shedsWrites ? .little : .enough }
 
@@ -160,7 +162,7 @@ public enum AdminOutcome: Hashable, Sendable {
 ///     version: 1 byte │ kind │ fields │ later fields
 ///
 ///     state       1  draining + 2 × sheds writes + 4 × stopping + 8 × full       later field 1: see ``NodeLevels``
-///                    + 16 × reserve spent + 32 × disk tight                      later field 2: see ``MemberReport``
+///                    + 16 × reserve spent + 32 × disk tight + 64 × stalled       later field 2: see ``MemberReport``
 ///                                                                                later field 3: clock skew, 8 bytes
 ///                                                                                later field 10: see ``NodeUsage``
 ///     outcome     2  done 0, unfinished 1, not found 2, refused 3, no leader 4 │ text
@@ -177,7 +179,7 @@ enum NodeResponse: Hashable, Sendable {
             bytes.append(1)
             let flags: [UInt8] = [
                 state.isDraining ? 1 : 0, state.shedsWrites ? 2 : 0, state.isEnding ? 4 : 0, state.isFull ? 8 : 0,
-                state.isReserveSpent ? 16 : 0, state.isDiskTight ? 32 : 0,
+                state.isReserveSpent ? 16 : 0, state.isDiskTight ? 32 : 0, state.isStalled ? 64 : 0,
             ]
             bytes.append(flags.reduce(0, |))
             state.levels.encodeField(into: &bytes)
@@ -228,7 +230,8 @@ enum NodeResponse: Hashable, Sendable {
                         return try field.fixed("clock skew", as: Int64.self)
                     },
                     usage: try usage.laterField(10).map { bytes throws(FieldError) in try NodeUsage(encoded: bytes) },
-                    isDiskTight: flags & 32 != 0
+                    isDiskTight: flags & 32 != 0,
+                    isStalled: flags & 64 != 0
                 )
             )
         case 2:

@@ -93,7 +93,7 @@ final class ChildCopy {
         }
         self.file = nil
         try file.finish()
-        try engine.ingest(file)
+        if let buffering { try buffering.ingestDisjoint(file) } else { try engine.ingest(file) }
         return true
     }
 
@@ -117,9 +117,17 @@ final class ChildCopy {
                 batch.delete(child.adopting(key))
             }
             guard batch.sizeBytes >= Self.batchBytes else { continue }
-            try engine.write(batch)
+            try write(batch)
             batch.removeAll()
         }
+        try write(batch)
+    }
+
+    private var buffering: (any BufferingEngine)? { engine as? any BufferingEngine }
+
+    /// Waits outside the write if the buffers are nearly full, because a blocked write would block the loop's too.
+    private func write(_ batch: WriteBatch) throws(EngineError) {
+        if let buffering, buffering.writeBacklog.buffers > .available { try engine.flush() }
         try engine.write(batch)
     }
 

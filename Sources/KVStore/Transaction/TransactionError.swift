@@ -5,12 +5,14 @@ public enum TransactionError: Error, Hashable, Sendable {
     /// A condition failed. Final: nothing changed and nothing will.
     case refused(Refusal, key: [UInt8])
     /// The transaction conflicted with others until it timed out. Final: nothing changed and nothing will.
+    ///
+    /// A single attempt reports an empty key if it must restart for another reason, such as a delay or a split.
     case conflict(key: [UInt8])
     /// The snapshot is older than the retention period. Take a newer one.
     case snapshotTooOld
     /// A required partition has no known leader. Nothing changed; retry shortly.
     case noLeader
-    /// Too many requests are pending. Nothing changed; retry shortly.
+    /// Too many requests are pending, or the disks are too busy. Nothing changed; retry shortly.
     case overloaded
     /// The cluster is out of disk space. Nothing changed.
     case diskFull
@@ -30,4 +32,9 @@ public enum TransactionError: Error, Hashable, Sendable {
         /// An addition to a key that holds bytes, or bytes written to or read from a counter.
         case wrongType = "wrong-type"
     }
+}
+
+extension TransactionError {
+    /// An attempt has had no effect and may be repeated, but is not known to have met another writer.
+    static let interrupted = TransactionError.conflict(key: [])
 }

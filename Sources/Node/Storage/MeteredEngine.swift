@@ -5,11 +5,13 @@ final class MeteredEngine: CachingEngine, SkipLimitingReader {
     let base: any Engine
     private let cachingBase: (any CachingEngine)?
     private let counters: NodeCounters
+    private let buffering: (any BufferingEngine)?
 
     init(_ base: any Engine, _ counters: NodeCounters) {
         self.base = base
         cachingBase = base as? any CachingEngine
         self.counters = counters
+        buffering = base as? any BufferingEngine
     }
 
     func write(_ batch: WriteBatch) throws(EngineError) {
@@ -63,4 +65,12 @@ final class MeteredEngine: CachingEngine, SkipLimitingReader {
     func reclaim(_ range: KeyRange) throws(EngineError) { try base.reclaim(range) }
 
     func close() throws(EngineError) { try base.close() }
+}
+
+extension MeteredEngine: BufferingEngine {
+    var writeBacklog: WriteBacklog { buffering?.writeBacklog ?? WriteBacklog() }
+
+    func ingestDisjoint(_ file: any SortedFile) throws(EngineError) {
+        if let buffering { try buffering.ingestDisjoint(file) } else { try base.ingest(file) }
+    }
 }

@@ -40,6 +40,20 @@ extension RaftCore {
         return effects.messages
     }
 
+    /// Takes only the messages that keep a leader in place, for a runtime whose disk is busy. They promise nothing about
+    /// the disk. They may overtake notices: a reply can at most confirm a leader's reads, and a replica cannot lose and
+    /// regain its leadership without a write.
+    package mutating func takeHeartbeats() -> [Envelope] {
+        func keepsLeader(_ envelope: Envelope) -> Bool {
+            switch envelope.message {
+            case .heartbeat, .heartbeatReply, .quiesce, .wakeRequest: true
+            default: false
+            }
+        }
+        defer { effects.messages.removeAll(where: keepsLeader) }
+        return effects.messages.filter(keepsLeader)
+    }
+
     /// Takes a leader's reads ahead of the other effects. Returns nothing on other replicas, whose reads must not
     /// overtake the step-down notice.
     public mutating func takeReadsOfLeader() -> [ReadOutcome] {

@@ -34,6 +34,13 @@ extension RaftCore {
         continueTransfer()
     }
 
+    /// Ends the leadership of a replica that cannot apply. A transfer would wait until a configuration change, or the
+    /// term's first entry, is applied. In that case the group holds an ordinary election, as if it had lost its leader.
+    package mutating func resign(to target: NodeID) {
+        guard role == .leader else { return }
+        if log.applied >= configurationBarrier { try? transferLeadership(to: target) } else { stepDown(.quorumLost) }
+    }
+
     /// Sends ``CampaignNow`` once the target has the whole log, which it needs to win, and no pending configuration
     /// change can extend the log.
     ///

@@ -140,7 +140,21 @@ extension World {
         let machine = anyMachine()
         machine.diskSlowness = chance.pick([10, 100, 1000])
         trace.note(.slowDisk, machine.id.rawValue, text: "\(machine.id), \(machine.diskSlowness) times")
-        scheduler.after(chance.milliseconds(200...3000)) { machine.diskSlowness = 1 }
+        let duration = chance.milliseconds(200...3000)
+        scheduler.after(duration) { machine.diskSlowness = 1 }
+        // The slowest disk stalls the log, which would hide the engine's stall.
+        if machine.diskSlowness < 1000 { stallWrites(of: machine, for: duration * 2) }
+    }
+
+    /// Lets an engine's write buffers fill up step by step.
+    private func stallWrites(of machine: SimulatedMachine, for duration: Duration) {
+        for (step, buffers) in [WriteBacklog.Buffers.available, .reserved, .full].enumerated() {
+            scheduler.after(duration * step / 3) { [unowned self] in
+                guard isFaultPhase else { return }
+                machine.engine?.writeBacklog = WriteBacklog(buffers: buffers, maxBytesPerSecond: 4_000)
+            }
+        }
+        scheduler.after(duration) { machine.engine?.writeBacklog = WriteBacklog() }
     }
 
     private func fillDisk() {

@@ -219,6 +219,7 @@ final class World {
         network.conditions = SimulatedNetwork.Conditions()
         for machine in machines {
             machine.diskSlowness = 1
+            machine.engine?.writeBacklog = WriteBacklog()
             machine.disk.capacityBytes = nil
             machine.disk.mendsItself()
             machine.process?.resume()

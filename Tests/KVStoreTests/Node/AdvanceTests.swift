@@ -109,7 +109,7 @@ import Testing
     func hangingDisk() throws {
         var sent = try beginWrite(1, at: leader)
         let others = trio.nodes.compactMap(\.store).filter { $0 !== leader }
-        for tick in 0..<UInt64(300) {
+        for tick in 0..<UInt64(leader.options.stallTicks + 300) {
             leader.tick()
             try? leader.read(partition, .nothing, token: RequestToken(2 + tick))
             if leader.canAdvance { sent += try leader.advance().messages }

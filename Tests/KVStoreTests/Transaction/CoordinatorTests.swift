@@ -125,6 +125,17 @@ struct CoordinatorTests {
         #expect(!actions.contains { if case .finish = $0 { true } else { false } })
     }
 
+    @Test(
+        "A delay or a split blames no key",
+        arguments: [TransactionOutcome.tooLate, .rolledBack, .wrongPartition(epoch: 2)]
+    )
+    func interruption(outcome: TransactionOutcome) {
+        for var coordinator in [begun("a").0, begun("a", "x").0] {
+            let actions = coordinator.received(.outcome(outcome), by: Self.left, isCertain: true)
+            #expect(actions.first == .finish(.failed(.interrupted)))
+        }
+    }
+
     @Test("A commit whose response is lost is unknown")
     func lostCommit() {
         var coordinator = committing()

@@ -79,7 +79,7 @@ struct ParticipantTests {
         participant.begin()
         _ = participant.takeActions()
         let (first, _) = receive(oneRound(1, putting("a")))
-        #expect(tick(participant.options.patienceTicks) == [.respond(first, .timedOut(key: []))])
+        #expect(tick(participant.options.patienceTicks) == [.respond(first, .overloaded)])
         let (second, _) = receive(oneRound(2, putting("a")))
         #expect(participant.stepDown(leader: nil) == [.respond(second, .moved(to: nil, mayHappen: false))])
         #expect(confirmed(Participant.start) == [])
@@ -380,6 +380,17 @@ struct ParticipantTests {
         #expect(!tick(participant.options.waitDieTicks * 2).contains(.respond(number, .died(key: bytes("a")))))
         let response = Participant.Action.respond(number, .timedOut(key: bytes("a")))
         #expect(tick(participant.options.patienceTicks).contains(response))
+    }
+
+    @Test("Waiting behind an entry that is not applied is no conflict")
+    mutating func slowLog() {
+        let (first, _) = receive(oneRound(1, putting("a")))
+        _ = fetched(11, for: first)
+        let (writer, _) = receive(oneRound(2, putting("a")))
+        let (reader, _) = receive(read("a"))
+        _ = confirmed(reader)
+        let refusals: [Participant.Action] = [.respond(writer, .overloaded), .respond(reader, .overloaded)]
+        #expect(tick(participant.options.patienceTicks) == refusals)
     }
 
     @Test("A later transaction queues after an older one that waits for the same key")

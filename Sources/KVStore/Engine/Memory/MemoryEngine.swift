@@ -21,6 +21,7 @@ public final class MemoryEngine: Engine, @unchecked Sendable {
     private var current: SortedTree
     private var unflushed: [Version] = []
     private var lastNumber: UInt64 = 0
+    private var backlog = WriteBacklog()
 
     /// Opens an engine on a directory's durable state, creating the directory if necessary.
     ///
@@ -157,4 +158,14 @@ public final class MemoryEngine: Engine, @unchecked Sendable {
             return try body(lease)
         }
     }
+}
+
+extension MemoryEngine: BufferingEngine {
+    /// Set by the simulation. Writes never block.
+    package var writeBacklog: WriteBacklog {
+        get { lock.withShared { backlog } }
+        set { lock.withExclusive { backlog = newValue } }
+    }
+
+    package func ingestDisjoint(_ file: any SortedFile) throws(EngineError) { try ingest(file) }
 }

@@ -22,6 +22,8 @@ final class FlushThread: @unchecked Sendable {
     /// The idle time after which spare memtable memory is released. It is long because load comes in bursts and
     /// faulting in new pages is slow, especially on virtual machines.
     private static let idleSeconds = 60
+    /// The limit for writers while a memtable waits for the flush of another.
+    private static let queuedBytesPerSecond = 16 << 20
 
     private let tables: MemtableList
     private let maxWaiting: Int
@@ -30,6 +32,8 @@ final class FlushThread: @unchecked Sendable {
     private var thread: NamedThread?
     /// Lets writers check for a failure without taking the lock.
     private let isFailing = Atomic(false)
+    /// Lets writers see that there is no backlog without taking the lock.
+    private let isBehind = Atomic(false)
 
     private let lock = ConditionLock()
     // Guarded by `lock`.
@@ -45,6 +49,7 @@ final class FlushThread: @unchecked Sendable {
     private var failedAttempt = 0
     private var mustRetry = false
     private var isStopping = false
+    private var compactions = CompactionBacklog()
 
     /// - Parameter maxWaiting: The number of sealed memtables at which writers block.
     init(_ tables: MemtableList, maxWaiting: Int, pacer: Pacer, watcher: @escaping Watcher) {
@@ -58,7 +63,10 @@ final class FlushThread: @unchecked Sendable {
         lock.withLock { isStopping = false }
         thread = NamedThread("engine-flush") { [self] in
             NamedThread.lowerPriority()
-            while let table = next() { flush(table, database) }
+            repeat {
+                checkCompactions(database)
+                if let table = next() { flush(table, database) }
+            } while !lock.withLock({ isStopping })
         }
     }
 
@@ -78,6 +86,23 @@ final class FlushThread: @unchecked Sendable {
     func checkFailure() throws(EngineError) {
         guard isFailing.load(ordering: .relaxed) else { return }
         try lock.withLock { () throws(EngineError) in if let failure { throw failure } }
+    }
+
+    var compactionBacklog: CompactionBacklog { lock.withLock { compactions } }
+
+    var writeBacklog: WriteBacklog {
+        // After a failure, writes do not block but report it.
+        guard isBehind.load(ordering: .relaxed), !isFailing.load(ordering: .relaxed) else { return WriteBacklog() }
+        let (count, limit) = lock.withLock { (waiting.count, compactions.maxBytesPerSecond) }
+        guard count >= maxWaiting else {
+            return WriteBacklog(maxBytesPerSecond: count > 1 ? min(limit ?? .max, Self.queuedBytesPerSecond) : limit)
+        }
+        // The active memtable is the last one. Its final quarter is for a batch that was begun just below the limit.
+        let percent = tables.activePercent
+        return WriteBacklog(
+            buffers: percent < 60 ? .available : percent < 75 ? .reserved : .full,
+            maxBytesPerSecond: CompactionBacklog.minBytesPerSecond
+        )
     }
 
     /// Enqueues the most recently sealed memtable.
@@ -124,11 +149,22 @@ final class FlushThread: @unchecked Sendable {
     }
 
     /// The caller must hold `lock`.
-    private func updatePace() { pacer.isUrgent = waiting.count > 1 || sealedCount - waiting.count < awaitedCount }
+    private func updatePace() {
+        pacer.isUrgent = waiting.count > 1 || sealedCount - waiting.count < awaitedCount
+        isBehind.store(waiting.count >= min(2, maxWaiting) || compactions.isUrgent, ordering: .relaxed)
+    }
 
     // MARK: Flush thread
 
-    /// Blocks until there is a memtable to flush. Returns nil when the thread should exit.
+    private func checkCompactions(_ database: RocksDatabase) {
+        let backlog = database.checkCompactions()
+        lock.withLock {
+            compactions = backlog
+            updatePace()
+        }
+    }
+
+    /// Blocks until there is a memtable to flush. Returns nil when the thread should exit, or check compactions again.
     private func next() -> Memtable? {
         lock.withLock {
             var isIdle = false
@@ -140,6 +176,8 @@ final class FlushThread: @unchecked Sendable {
                 }
                 if failure != nil {
                     if !lock.wait(seconds: 1) { mustRetry = true }
+                } else if compactions.bytes > 0 || compactions.isUrgent {
+                    if !lock.wait(seconds: 1) { return nil }
                 } else if isIdle {
                     lock.wait()
                 } else if !lock.wait(seconds: Self.idleSeconds) {

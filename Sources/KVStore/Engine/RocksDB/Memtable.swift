@@ -48,6 +48,9 @@ final class Memtable: @unchecked Sendable {
 
     var isEmpty: Bool { end == 0 }
 
+    /// How much of the space, or of the limit on range deletions, is used.
+    var usedPercent: Int { max(100 * end / memory.all.count, 100 * deletions.count / Self.maxDeletions) }
+
     var keyCount: Int { index.keyCount }
 
     /// A snapshot of all rows, unaffected by later writes.

@@ -72,6 +72,8 @@ final class MemtableList: @unchecked Sendable {
 
     // MARK: Readers
 
+    var activePercent: Int { lock.withShared { active.usedPercent } }
+
     func find<R>(_ key: [UInt8], _ body: (Span<UInt8>) -> R) -> Memtable.Found<R> {
         key.withUnsafeBytes { key in
             let hash = RowIndex.hash(of: key)

@@ -102,17 +102,19 @@ final class RocksDatabase: @unchecked Sendable {
     /// Blocks while compactions are behind, and throws any background error. RocksDB stalls writes but never
     /// ingestions, so this issues an empty write.
     func awaitCompactions() throws(EngineError) {
-        compactions.isUrgent = areCompactionsBehind
         let nothing = RocksHandle(rocksdb_writebatch_create(), destroy: rocksdb_writebatch_destroy)
         try rocks { rocksdb_write(pointer, writes.pointer, nothing.pointer, $0) }
     }
 
-    /// True well before RocksDB would stall writes, or if its statistics are unavailable.
-    private var areCompactionsBehind: Bool {
-        guard let files = number("rocksdb.num-files-at-level0"),
-            let bytes = number("rocksdb.estimate-pending-compaction-bytes")
-        else { return true }
-        return files >= RocksOptions.urgentFiles || bytes >= RocksOptions.urgentCompactionBytes
+    /// Returns the backlog, and suspends the pacing of compactions while it is urgent. It takes RocksDB's main lock,
+    /// which is held during some syncs.
+    func checkCompactions() -> CompactionBacklog {
+        let backlog = CompactionBacklog(
+            levelZeroFiles: number("rocksdb.num-files-at-level0") ?? RocksOptions.urgentFiles,
+            bytes: number("rocksdb.estimate-pending-compaction-bytes") ?? 0
+        )
+        compactions.isUrgent = backlog.isUrgent
+        return backlog
     }
 
     private func number(_ property: String) -> Int? {

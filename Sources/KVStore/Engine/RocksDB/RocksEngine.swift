@@ -64,6 +64,11 @@ public final class RocksEngine: Engine, SkipLimitingReader, @unchecked Sendable 
         }
     }
 
+    package var writeBacklog: WriteBacklog { flushThread.writeBacklog }
+
+    /// RocksDB's estimate of the bytes that compactions have yet to rewrite. Never waits for the disk.
+    package var compactionBacklogBytes: Int { flushThread.compactionBacklog.bytes }
+
     /// Seals the active memtable and queues it for flushing. The caller must hold `history`.
     private func seal(reserving bytes: Int = 0) {
         if let table = memtables.seal(reserving: bytes) { flushThread.add(table) }
@@ -153,10 +158,7 @@ public final class RocksEngine: Engine, SkipLimitingReader, @unchecked Sendable 
     /// made during the first.
     public func ingest(_ file: any SortedFile) throws(EngineError) {
         try withDatabase { database throws(EngineError) in
-            guard let file = file as? RocksSortedFile, file.database === database else {
-                preconditionFailure("a sorted file of another engine was ingested")
-            }
-            let path = file.takePath()
+            let path = Self.takePath(of: file, in: database)
             try flushAll()
             try history.withExclusive { () throws(EngineError) in
                 seal()
@@ -164,6 +166,22 @@ public final class RocksEngine: Engine, SkipLimitingReader, @unchecked Sendable 
                 try database.ingest(path: path)
             }
         }
+    }
+
+    package func ingestDisjoint(_ file: any SortedFile) throws(EngineError) {
+        defer { withExtendedLifetime(file) {} }
+        try withDatabase { database throws(EngineError) in
+            let path = Self.takePath(of: file, in: database)
+            try flushAll()
+            try database.ingest(path: path)
+        }
+    }
+
+    private static func takePath(of file: any SortedFile, in database: RocksDatabase) -> String {
+        guard let file = file as? RocksSortedFile, file.database === database else {
+            preconditionFailure("a sorted file of another engine was ingested")
+        }
+        return file.takePath()
     }
 
     /// Hard-links the SST files if the directory is on the same file system, and copies them otherwise.
@@ -213,3 +231,5 @@ public final class RocksEngine: Engine, SkipLimitingReader, @unchecked Sendable 
         }
     }
 }
+
+extension RocksEngine: BufferingEngine {}

@@ -12,7 +12,8 @@ extension StoreLoop {
             member: memberReport,
             isReserveSpent: store.diskLevel >= .collecting,
             clockSkew: clockSkew,
-            isDiskTight: store.diskLevel >= .tight
+            isDiskTight: store.diskLevel >= .tight,
+            isStalled: isStalled && level >= .stallReports
         )
     }
 
@@ -73,7 +74,7 @@ extension StoreLoop {
                 return LeaderBalance.View.Partition(
                     id: id,
                     leader: status?.transferTarget == nil ? leader : nil,
-                    successors: status?.upToDateFollowers ?? [],
+                    successors: status?.upToDateFollowers.filter { state(of: $0)?.isStalled != true } ?? [],
                     hasDomainKeys: domainPartitions.contains(id),
                     voters: voters[id],
                     load: load(of: id, sustainedFor: options.busyLeaderTicks)
@@ -106,7 +107,7 @@ extension StoreLoop {
     /// Whether a node may take over leadership. If this node is short of disk space, the other must have more.
     private func mayTakeOver(_ id: NodeID) -> Bool {
         guard !store.silentNodes.contains(id), let state = state(of: id) else { return false }
-        return !state.isDraining && !state.isEnding && state.room > min(store.spaceToLead, .little)
+        return !state.isDraining && !state.isEnding && !state.isStalled && state.room > min(store.spaceToLead, .little)
     }
 
     /// The number of partitions that each node is known to lead.

@@ -96,6 +96,8 @@ public final class StoreLoop {
     var ticks = 0
     var tickTimer = TickTimer()
     var maintenanceIsDue = false
+    /// See ``NodeState/isStalled``.
+    var isStalled = false
     /// Set after maintenance, so that continuous maintenance cannot starve turns.
     private var turnIsNext = false
     private var isAdvanceDue = false

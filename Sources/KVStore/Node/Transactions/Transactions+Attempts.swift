@@ -297,6 +297,7 @@ extension TransactionError {
         case .invalid(let error): self = .invalid(error)
         case .tooOld, .outcome(.tooOld): self = .snapshotTooOld
         case .unreadable(let text): self = .unreadable(text)
+        case .outcome(.tooLate), .outcome(.rolledBack), .outcome(.wrongPartition): self = .interrupted
         case .outcome, .expired, .timestamps, .entries, .page, .changes, .bounds: self = .conflict(key: key)
         }
     }

@@ -28,6 +28,7 @@ extension Transactions {
             return respond(requester, .moved(to: nil, mayHappen: false))
         }
         if holdsBack(request, leadership, contents) { return respond(requester, .moved(to: nil, mayHappen: false)) }
+        if delaysWrite(request, leadership, for: requester) { return }
         if queuesSettlement(request, leadership, contents) { return respond(requester, .outcome(.done)) }
         let number = leadership.participant.receive(request, now: currentTime, contents: contents)
         if let witness, witness.replica.node == node { leadership.witnessed = (number, witness) }
@@ -75,6 +76,7 @@ extension Transactions {
         if partition == StoreLoop.metaPartition { endOracle() }
         guard let ended = served.removeValue(forKey: partition) else { return }
         ended.isOver = true
+        redirectQueuedWrites(of: ended)
         loop.view.setLeads(partition, false)
         addCounts(of: ended.participant)
         let leader = loop.store.leader(of: partition).flatMap { $0 == loop.node ? nil : $0 }

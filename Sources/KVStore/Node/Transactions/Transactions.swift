@@ -64,6 +64,7 @@ final class Transactions {
 
     var counts = TransactionCounts()
     var recordHorizon = RecordHorizon()
+    var writeQueue = WriteQueue<QueuedWrite>()
 
     struct Alarm: Comparable {
         let tick: Int
@@ -160,6 +161,7 @@ final class Transactions {
             carryOut(own)
         }
         if let actions = oracle?.tick(now: loop.environment.clock.now) { carryOutOracle(actions) }
+        continueQueuedWrites()
         continueSends()
         sendSettlements()
         keepTime()

@@ -36,6 +36,7 @@ public struct Database: Sendable {
         let deadline = backend.now + min(patience, TransactionLimits.longestPatience)
         var attempt = backend.attempt(age: nil)
         var failures = 0
+        var timeoutError = TransactionError.overloaded
         var keyFailures = 0
         var contended: [KeyRange] = []
         let scope = ReadScope.of(self)
@@ -55,9 +56,10 @@ public struct Database: Sendable {
                 scope?.discard()
             } catch {
                 scope?.discard()
-                guard case TransactionError.conflict(let key) = error, backend.remaining(until: deadline) > .zero else {
-                    throw error
-                }
+                guard case TransactionError.conflict(let key) = error else { throw error }
+                // Without a key, the attempt was only too slow.
+                if !key.isEmpty { timeoutError = .conflict(key: key) }
+                guard backend.remaining(until: deadline) > .zero else { throw timeoutError }
                 failures += 1
                 if let range = transaction.rangeToLock(afterConflictOn: key), !contended.contains(range) {
                     contended.append(range)

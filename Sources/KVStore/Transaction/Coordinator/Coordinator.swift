@@ -22,8 +22,6 @@ struct Coordinator: Hashable {
     let attempt: TransactionAttempt
     /// The draft, until `begin` moves it into the requests.
     private var draft: TransactionDraft
-    /// The draft's own primary key. An attempt with locks uses its first locked key instead.
-    private var ownPrimary: [UInt8] = []
     private var phase = Phase.routing
     private var parts: [Part] = []
     private var primary: [UInt8] = []
@@ -119,8 +117,7 @@ struct Coordinator: Hashable {
         precondition(shares.contains { $0.partition == home }, "the primary's partition must participate")
         defer { draft = TransactionDraft() }
         self.home = home
-        ownPrimary = draft.primary
-        primary = attempt.primary ?? ownPrimary
+        primary = Self.primary(of: draft, attempt)
         if shares.count == 1, attempt.primary == nil {
             phase = .oneRound
             mayHaveCommitted = true
@@ -316,7 +313,7 @@ struct Coordinator: Hashable {
             return report(.committed(timestamp)) + resolve()
         case .outcome(.rolledBack), .outcome(.tooLate), .outcome(.tooOld):
             mayHaveCommitted = false
-            return report(.failed(.conflict(key: primary))) + rollBack()
+            return report(.failed(.interrupted)) + rollBack()
         default:
             // The commit was not evaluated. Other transactions will resolve the intents through the primary.
             return report(.failed(.unknown)) + finished()
@@ -324,7 +321,7 @@ struct Coordinator: Hashable {
     }
 
     /// Handles the caller's timeout. Cleanup continues, so that leftover intents do not block other transactions.
-    mutating func timeOut(why: TransactionError = .conflict(key: [])) -> [Action] {
+    mutating func timeOut(why: TransactionError = .interrupted) -> [Action] {
         guard !hasReported else { return [] }
         switch phase {
         case .routing: return report(.failed(why)) + finished()
@@ -413,8 +410,7 @@ struct Coordinator: Hashable {
         case .refused(let refusal, let key): .refused(refusal, key: key)
         case .outdated(let key), .blocked(let key, _), .needsNewerTimestamp(let key): .conflict(key: key)
         case .tooOld: .snapshotTooOld
-        case .wrongPartition, .wrongTerm: .conflict(key: ownPrimary)
-        case .tooLate, .rolledBack, .pending, .committed, .prepared, .done: .conflict(key: ownPrimary)
+        case .wrongPartition, .wrongTerm, .tooLate, .rolledBack, .pending, .committed, .prepared, .done: .interrupted
         }
     }
 }

@@ -103,9 +103,22 @@ extension Participant {
     /// Fails the requests that have timed out and computes the next deadline.
     private mutating func expireRequests(_ now: NodeTime, _ contents: some PartitionContents) {
         nextDeadline = .max
-        for number in requests.keys.sorted() { expire(at: number, now, contents) }
+        let isLogSlow = isLogSlow(at: now.tick)
+        for number in requests.keys.sorted() { expire(at: number, isLogSlow: isLogSlow, now, contents) }
         for number in requests.keys.sorted() {
             if let request = requests[number] { nextDeadline = min(nextDeadline, deadlineTick(request)) }
+        }
+    }
+
+    /// Whether a step has waited for its timestamp or its entry for much of a timeout. The requests behind it then wait
+    /// for a disk rather than for a competitor.
+    private func isLogSlow(at tick: Int) -> Bool {
+        guard hasCaughtUp else { return true }
+        return requests.values.contains { request in
+            switch request.stage {
+            case .fetching, .proposed: 2 * (request.lastTick - tick) <= options.patienceTicks
+            case .waiting, .reading: false
+            }
         }
     }
 
@@ -118,7 +131,12 @@ extension Participant {
         }
     }
 
-    private mutating func expire(at number: UInt64, _ now: NodeTime, _ contents: some PartitionContents) {
+    private mutating func expire(
+        at number: UInt64,
+        isLogSlow: Bool,
+        _ now: NodeTime,
+        _ contents: some PartitionContents
+    ) {
         guard let request = requests[number] else { return }
         switch request.stage {
         case .waiting where request.mayDie && now.tick >= request.waitsSince + options.waitDieTicks:
@@ -126,7 +144,7 @@ extension Participant {
             finish(number, .died(key: request.key), now: now, contents: contents)
         case .waiting where now.tick >= request.lastTick, .reading where now.tick >= request.lastTick:
             count(\.timeouts)
-            finish(number, .timedOut(key: request.key), now: now, contents: contents)
+            finish(number, isLogSlow ? .overloaded : .timedOut(key: request.key), now: now, contents: contents)
         default: break
         }
     }

@@ -1,0 +1,29 @@
+/// How far an engine's flushes and compactions are behind its writers.
+package struct WriteBacklog: Hashable, Sendable {
+    package enum Buffers: Comparable, Sendable {
+        case available
+        /// The remaining space is kept for the meta partition, on which all timestamps depend.
+        case reserved
+        /// A write may block until a flush ends.
+        case full
+    }
+
+    package var buffers: Buffers
+    /// The rate to which writers must slow down so that the buffers do not fill up; nil for no limit.
+    package var maxBytesPerSecond: Int?
+
+    package init(buffers: Buffers = .available, maxBytesPerSecond: Int? = nil) {
+        self.buffers = buffers
+        self.maxBytesPerSecond = maxBytesPerSecond
+    }
+}
+
+/// An engine whose writes block while its buffers are full, which the store loop cannot wait for.
+package protocol BufferingEngine: Engine {
+    /// Cheap, and never waits for the disk.
+    var writeBacklog: WriteBacklog { get }
+
+    /// Like ``Engine/ingest(_:)``, but blocks no writer. The file's keys and ranges must not be written meanwhile, so
+    /// that its order relative to concurrent writes does not matter.
+    func ingestDisjoint(_ file: any SortedFile) throws(EngineError)
+}
