@@ -83,6 +83,9 @@ extension ClientError {
         )
     }
 
+    /// Whether the retries have ended with a refusal for lack of disk space.
+    package var isDiskFull: Bool { code == .unavailable && message.hasPrefix("disk-full:") }
+
     /// Whether another node, or a later attempt, may succeed.
     var isTransient: Bool { code == .unavailable || status.map { $0 >= 500 || $0 == 408 || $0 == 429 } ?? false }
 

@@ -31,9 +31,10 @@ extension NamespaceService {
             var rest = page
             while !rest.isEmpty {
                 try Task.checkCancellation()
-                let batch = rest.prefix(costing: Attachment.batchBytes, \.entry.storedBytes)
-                _ = try await database.transact { transaction in
-                    for item in batch { transaction.delete(item.key) }
+                let batch = try await rest.deleteFirstBatch(sizedBy: \.entry.storedBytes) { batch in
+                    _ = try await database.transact { transaction in
+                        for item in batch { transaction.delete(item.key) }
+                    }
                 }
                 rest.removeFirst(batch.count)
                 // The log is shared with gifts.

@@ -21,6 +21,11 @@ extension LeaseRemoval {
             do {
                 let outcome = try await remove([closed], in: snapshot)
                 if outcome.large.isEmpty { return outcome.timestamp }
+                if outcome.lacksSpace {
+                    // Each further attempt at the whole rest would measure all its values again.
+                    while try await removeFirstBatch(of: closed.id, in: database.snapshot()) {}
+                    continue
+                }
             } catch TransactionError.refused {
                 continue
             }
@@ -34,7 +39,9 @@ extension LeaseRemoval {
         }
     }
 
-    private func removeFirstBatch(of id: LeaseID, in snapshot: Snapshot) async throws {
+    /// Returns false if the lease has no attachments.
+    @discardableResult
+    private func removeFirstBatch(of id: LeaseID, in snapshot: Snapshot) async throws -> Bool {
         var rows: [EntryPage.Entry] = []
         try await snapshot.scanPages(layout.attachments(of: id), limit: ServiceLimits.atomicAttachments) { page in
             rows = page
@@ -43,6 +50,7 @@ extension LeaseRemoval {
         // Keys sort before locks. The next holder of a lock must find none of them.
         let keys = rows.filter { layout.table(of: layout.target(of: $0)) == .data }
         _ = try await removeSome(of: Attachment.read(keys.isEmpty ? rows : keys, layout, snapshot), from: id)
+        return !rows.isEmpty
     }
 
     /// Removes the attachments of a lease whose rows were deleted or written again. It does not conflict with new ones.
@@ -81,9 +89,12 @@ extension LeaseRemoval {
 
     /// Returns those that it has removed. A row that was written meanwhile holds up only a few of its neighbours.
     private func removeSome(of attachments: [Attachment], from lease: LeaseID?) async throws -> [Attachment] {
-        let batch = attachments.prefix(costing: Attachment.batchBytes, \.valueBytes)
-        if batch.isEmpty { return [] }
-        if try await removeAll(batch, from: lease) { return batch }
+        if attachments.isEmpty { return [] }
+        var isRemoved = false
+        let batch = try await attachments.deleteFirstBatch(sizedBy: \.valueBytes) {
+            isRemoved = try await removeAll($0, from: lease)
+        }
+        if isRemoved { return batch }
         if batch.count == 1 { return [] }
         return try await withThrowingTaskGroup(of: [Attachment].self) { group in
             for part in batch.smallerBatches { group.addTask { try await removeAll(part, from: lease) ? part : [] } }
@@ -99,8 +110,10 @@ extension LeaseRemoval {
                 for attachment in attachments { attachment.remove(in: transaction) }
                 if let lease {
                     try transaction.add(-Int64(attachments.count), to: layout.key(.attachmentCounts, lease))
+                    transaction.allowExpiryReserve()
+                } else {
+                    transaction.allowDiskReserve()
                 }
-                transaction.allowDiskReserve()
             }
             return true
         } catch TransactionError.refused {

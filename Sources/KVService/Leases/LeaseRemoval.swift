@@ -3,7 +3,7 @@ internal import KVStore
 /// The transactions that end leases. They may use the disk reserve, and any number of nodes may run them at once.
 ///
 ///     open ──close──▶ closed ──remove──▶ ended
-///                       └── batches of keys, while more remain than one transaction deletes
+///                       └── batches of keys, while more remain than one transaction deletes, or the disks can copy
 ///
 /// A removal must know all attachments, so it fails if one is added after its read, and busy writers can make it fail
 /// forever. Closing reads nothing, so it only has to wait for its turn. It moves the lease to another key, which fails
@@ -16,8 +16,10 @@ struct LeaseRemoval {
         var timestamp: Timestamp
         /// Those that did not fit into the same transaction.
         var remaining: [Lease] = []
-        /// Those that do not fit into any transaction.
+        /// Those that do not fit into any transaction, or whose values the disks cannot copy at once.
         var large: [Lease] = []
+        /// Whether the disks have refused one of them.
+        var lacksSpace = false
     }
 
     private struct Candidate {
@@ -27,6 +29,8 @@ struct LeaseRemoval {
 
         var count: Int { Int(counter?.sum ?? 0) }
         var isLarge: Bool { count > ServiceLimits.atomicAttachments }
+        /// The disks refuse fewer bytes only when they would refuse batches too.
+        var hasLargeValues: Bool { valueBytes > 256 << 10 }
         var operations: Int { 4 + Attachment.operations * count }
         var valueBytes: Int { attachments.reduce(0) { $0 + $1.valueBytes } }
     }
@@ -114,7 +118,7 @@ struct LeaseRemoval {
                 transaction.delete(layout.key(of: lease))
                 transaction.put(lease.encodedAsClosed, at: layout.closedLease(lease.id))
             }
-            transaction.allowDiskReserve()
+            transaction.allowExpiryReserve()
         }
         return leases.map { $0.closed(at: committed.timestamp) }
     }
@@ -132,9 +136,20 @@ struct LeaseRemoval {
             costing: Attachment.batchBytes,
             \.valueBytes
         )
+        outcome.remaining = small.dropFirst(batch.count).map(\.lease)
+        do {
+            outcome.timestamp = try await commitRemoval(of: batch)
+            outcome.ended = batch.count
+        } catch TransactionError.diskFull where canClose && batch.count == 1 && batch[0].hasLargeValues {
+            outcome.large.append(batch[0].lease)
+            outcome.lacksSpace = true
+        }
+        return outcome
+    }
+
+    private func commitRemoval(of batch: [Candidate]) async throws -> Timestamp {
         // Only without closing does this commit decide an expiry.
-        outcome.timestamp = try await database.transact(patience: canClose ? .seconds(5) : Self.timeout) {
-            transaction in
+        try await database.transact(patience: canClose ? .seconds(5) : Self.timeout) { transaction in
             for candidate in batch {
                 let (lease, counter) = (candidate.lease, layout.key(.attachmentCounts, candidate.lease.id))
                 transaction.check(layout.key(of: lease), .hasVersion(lease.version))
@@ -142,9 +157,6 @@ struct LeaseRemoval {
                 try delete(lease, with: candidate.attachments, in: transaction)
             }
         }.timestamp
-        outcome.ended = batch.count
-        outcome.remaining = small.dropFirst(batch.count).map(\.lease)
-        return outcome
     }
 
     private func unchanged(_ leases: [Lease], in snapshot: Snapshot) async throws -> [Candidate] {
@@ -196,7 +208,7 @@ struct LeaseRemoval {
         transaction.delete(layout.key(of: lease))
         transaction.delete(layout.key(.attachmentCounts, lease.id))
         try transaction.add(-1, to: layout.key(.leaseCount))
-        transaction.allowDiskReserve()
+        transaction.allowExpiryReserve()
     }
 }
 

@@ -5,7 +5,7 @@ enum SpaceNeed {
     case data
     /// Frees space in the end, but first copies the deleted values to the history.
     case deletion
-    /// A small write that keeps a lease, takes access away, or lets an operator act.
+    /// A small write that keeps or ends a lease, takes access away, or lets an operator act.
     case promise
     /// Timestamps, the ends of transactions and garbage collection. Readers wait for them.
     case upkeep
@@ -17,7 +17,7 @@ extension DraftParts {
 
     var spaceNeed: SpaceNeed {
         guard fitsReserve else { return .data }
-        return changes.contains(where: \.isDeletion) ? .deletion : .promise
+        return !isExpiry && changes.contains(where: \.isDeletion) ? .deletion : .promise
     }
 }
 

@@ -13,9 +13,12 @@ package struct Leadership: Hashable, Sendable {
 /// A node's free disk space, and the partitions that it leads.
 ///
 ///     free bytes + 1, or 0 │ count │ (partition │ term │ applied │ bytes + 1, or 0 │ requests) … │ later fields
+///
+///     later field 1: see ``CopySpace``
 struct NodeUsage: Hashable, Sendable {
     var freeBytes: Int?
     var leaderships: [Leadership] = []
+    var copySpace: CopySpace?
 
     /// Sizes are capped at this, so that their sums cannot overflow.
     static let maxBytes = 1 << 48
@@ -30,6 +33,10 @@ struct NodeUsage: Hashable, Sendable {
             bytes.appendNumber(leadership.applied.rawValue)
             bytes.appendSize(leadership.bytes)
             bytes.appendNumber(leadership.requestsPerSecond)
+        }
+        if let copySpace {
+            bytes.appendNumber(1)
+            bytes.appendString(copySpace.encoded[...])
         }
         return bytes
     }
@@ -50,7 +57,7 @@ extension NodeUsage {
                 )
             )
         }
-        try reader.skipLaterFields()
+        copySpace = try reader.laterField(1).map { bytes throws(FieldError) in try CopySpace(encoded: bytes) }
     }
 }
 

@@ -17,6 +17,8 @@ public struct TransactionDraft: Hashable, Sendable {
     var origin: DraftOrigin?
     /// See ``Transaction/allowDiskReserve()``. Requires feature level 3.
     var mayUseReserve = false
+    /// See ``Transaction/allowExpiryReserve()``. Requires feature level 7.
+    var isExpiry = false
 
     /// A condition on a key, evaluated at commit.
     public struct Check: Hashable, Sendable {

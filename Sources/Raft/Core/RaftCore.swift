@@ -57,6 +57,8 @@ public struct RaftCore: Sendable {
     public internal(set) var rejections = RejectionCounts()
 
     var log: RaftLog
+    /// The index of the last entry, durable or not.
+    package var lastIndex: LogIndex { log.lastIndex }
     var random: SeededGenerator
 
     // Pending output and the writes that it waits for. See `RaftCore+Persistence`.

@@ -131,6 +131,7 @@ import Testing
     /// After a failed lock request, both the lock's existence and its number are unknown. The attempt must not commit,
     /// even if the closure ignores the error.
     @Test func nothingCommitsAfterAFailedLock() async throws {
+        let a = [KeySpace.domain, 1]
         var runs = 0
         await #expect(throws: TransactionError.noLeader) {
             try await database.transact { transaction in

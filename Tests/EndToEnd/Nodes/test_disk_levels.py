@@ -1,8 +1,10 @@
 """Takes the disks of three nodes through the levels of free space, beside an application. Needs root, for tmpfs."""
 
+import os
 import re
 import shutil
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from harness import Client, wait_for
@@ -94,6 +96,25 @@ def test_a_majority_refuses_new_data_and_keeps_its_promises(cluster):
     for path in (f"/locks/leader?token={token}", f"/leases/{kept}", "/kv/old"):
         app.must("DELETE", path, final=[503])
     cluster.operator.must("POST", f"/v1/users/{user.id}/block", final=[503])
+
+
+def test_a_deletion_whose_copies_do_not_fit_is_refused_and_batches_free_the_space(cluster):
+    app, neighbour = Application.create(cluster, "large"), Application.create(cluster, "neighbour")
+    neighbour.must("PUT", "/kv/color", b"blue")
+    for number in range(200):
+        app.must("PUT", f"/kv/big/{number}", os.urandom(MEBIBYTE))
+    reach("reserve", 210, *cluster)
+
+    command = "galactl kv delete --prefix big/ --namespace large"
+    cluster.run(command, code=1, words="--batches")
+    app.ask("GET", "/kv/big/0", final=[503]).expect(200)
+    with ThreadPoolExecutor() as pool:
+        deletion = pool.submit(cluster.run, f"{command} --batches", words="deleted 200 keys", timeout=600)
+        while not deletion.done():
+            neighbour.ask("GET", "/kv/color", final=[503]).expect(200)
+            time.sleep(0.5)
+        deletion.result()
+    wait_for(lambda: all(shutil.disk_usage(node.data).free > 350 * MEBIBYTE for node in cluster), "free space", 300)
 
 
 def test_a_node_that_cannot_start_names_its_disk(cluster):

@@ -7,10 +7,12 @@ import Testing
     private static let range = KeyRange([KeySpace.namespaces, 1], [KeySpace.namespaces, 2])
     private static let busy = range.lower + [0]
     private static let others = (0..<200).map { [KeySpace.namespaces, 3, $0] }
+    private static let domain: [[UInt8]] = [[KeySpace.domain, 0, 0, 1], [KeySpace.domain, 0, 0, 2]]
 
     /// Runs a transaction whose first attempts conflict on the busy key, and returns the last attempt's locks.
     private static func contended(
         _ database: Database,
+        on busy: [UInt8] = busy,
         timeout: Duration = .seconds(5),
         _ read: (Transaction) async throws -> Void
     ) async throws -> [[UInt8]] {
@@ -36,15 +38,45 @@ import Testing
         }
     }
 
+    @Test func conflictsOnAKeyLockOnlyThatKey() throws {
+        let cluster = try MeteredCluster()
+        let database = Database(cluster)
+        try cluster.run {
+            let locked = try await Self.contended(database) { transaction in
+                _ = try await transaction.get(Self.others + [Self.busy], valueBytes: 0)
+            }
+            expect(locked == [Self.busy])
+        }
+    }
+
+    @Test func manyBusyKeysAreLockedInOneRound() throws {
+        let cluster = try MeteredCluster()
+        let database = Database(cluster)
+        try cluster.run {
+            var attempts = 0
+            let rounds = try await database.transact { transaction in
+                _ = try await transaction.get(Self.others, valueBytes: 0)
+                // Each attempt meets a writer of another key, until that key is locked.
+                attempts += 1
+                _ = try? await database.transact(patience: .milliseconds(100)) {
+                    $0.put([1], at: Self.others[attempts])
+                }
+                transaction.put([1], at: Self.busy)
+                return transaction.attempt.locked.count
+            }.value
+            expect(attempts == Database.lockingAfter + 2 && rounds == 1)
+        }
+    }
+
     @Test func noLockIsTakenAfterTheDeadline() throws {
         let cluster = try MeteredCluster()
         let database = Database(cluster)
         try cluster.run {
-            await #expect(throws: TransactionError.conflict(key: Self.others[0])) {
-                try await Self.contended(database, timeout: .seconds(1)) { transaction in
-                    _ = try await transaction.get(Self.busy)
+            await #expect(throws: TransactionError.conflict(key: Self.domain[1])) {
+                try await Self.contended(database, on: Self.domain[0], timeout: .seconds(1)) { transaction in
+                    _ = try await transaction.get(Self.domain[0])
                     if !transaction.attempt.locked.isEmpty { await cluster.sleep(.seconds(1)) }
-                    _ = try await transaction.get(Self.others[0])
+                    _ = try await transaction.get(Self.domain[1])
                 }
             }
         }
@@ -53,14 +85,14 @@ import Testing
     @Test func aLockedValueThatWasNotKeptIsReadAgain() throws {
         let cluster = try MeteredCluster()
         let database = Database(cluster)
-        let (key, value) = (Self.others[0], [UInt8](repeating: 7, count: 20_000))
+        let (key, value) = (Self.domain[1], [UInt8](repeating: 7, count: 20_000))
         try cluster.run {
             _ = try await database.transact { $0.put(value, at: key) }
-            let locked = try await Self.contended(database) { transaction in
-                expect(try await transaction.get([key, Self.busy], valueBytes: 1)[0]?.content == .bytes([7]))
+            let locked = try await Self.contended(database, on: Self.domain[0]) { transaction in
+                expect(try await transaction.get([key, Self.domain[0]], valueBytes: 1)[0]?.content == .bytes([7]))
                 expect(try await transaction.bytes(key) == value)
             }
-            expect(locked == [key, Self.busy, key])
+            expect(locked == [key, Self.domain[0], key])
         }
     }
 }

@@ -40,6 +40,7 @@ extension Problem {
                     status: .serviceUnavailable,
                     code: "disk-full",
                     title: "The disks are full.",
+                    detail: "If the request deletes or overwrites large values, send it in smaller batches.",
                     headers: [.retryAfter: "30"]
                 )
             case .stopping:

@@ -19,6 +19,8 @@ struct KeyValueDelete: AsyncParsableCommand {
     private static let batchKeys = 500
     /// A deletion copies its value to the history, and the partition serves nothing else meanwhile.
     private static let batchBytes = 8 << 20
+    /// How long batches wait for full disks to collect the values of earlier ones, which takes about a minute.
+    private static let collectionTimeout = Duration.seconds(180)
 
     @Argument(help: "The key.")
     var key: String?
@@ -58,11 +60,11 @@ struct KeyValueDelete: AsyncParsableCommand {
     }
 
     /// Returns the first key after each full batch.
-    private static func batchEnds(of entries: [Entry]) -> [ByteString] {
+    private static func batchEnds(of entries: [Entry], maxKeys: Int) -> [ByteString] {
         var ends: [ByteString] = []
         var (keys, bytes) = (0, 0)
         for entry in entries {
-            if keys == batchKeys || bytes >= batchBytes {
+            if keys == maxKeys || bytes >= batchBytes {
                 ends.append(entry.key)
                 (keys, bytes) = (0, 0)
             }
@@ -73,22 +75,42 @@ struct KeyValueDelete: AsyncParsableCommand {
     }
 
     private func deleteRange(_ client: KeyValueClient) async throws -> Int {
-        var (rest, count) = (bounds.range(prefix: prefix ?? ""), 0)
-        let progress = BackupProgress("Deleted")
-        while batches {
-            let entries = try await client.list(rest, limit: Self.batchKeys + 1, keysOnly: true).entries
-            let ends = Self.batchEnds(of: entries)
-            if ends.isEmpty { break }
-            for end in ends {
-                count += try await client.delete(range: KeyRange(prefix: rest.prefix, start: rest.start, end: end)) ?? 0
-                rest.start = end
-                progress.report(count)
-            }
-        }
+        let range = bounds.range(prefix: prefix ?? "")
+        if batches { return try await deleteInBatches(range, client) }
         do {
-            return count + (try await client.delete(range: rest) ?? 0)
-        } catch let error as ClientError where error.code == .limitExceeded && !batches {
+            return try await client.delete(range: range) ?? 0
+        } catch let error as ClientError where error.code == .limitExceeded || error.isDiskFull {
             throw Failure.failed("\(error) Nothing was deleted. Add --batches to delete it in several transactions.")
+        }
+    }
+
+    private func deleteInBatches(_ range: KeyRange, _ client: KeyValueClient) async throws -> Int {
+        var (rest, count, maxKeys) = (range, 0, Self.batchKeys)
+        var lastDeletion = ContinuousClock.now
+        let progress = BackupProgress("Deleted")
+        while true {
+            let entries = try await client.list(rest, limit: maxKeys + 1, keysOnly: true).entries
+            let ends = Self.batchEnds(of: entries, maxKeys: maxKeys)
+            do {
+                if ends.isEmpty { return count + (try await client.delete(range: rest) ?? 0) }
+                for end in ends {
+                    let batch = KeyRange(prefix: rest.prefix, start: rest.start, end: end)
+                    count += try await client.delete(range: batch) ?? 0
+                    rest.start = end
+                    lastDeletion = .now
+                    progress.report(count)
+                }
+                maxKeys = min(2 * maxKeys, Self.batchKeys)
+            } catch let error as ClientError where error.isDiskFull {
+                guard ContinuousClock.now - lastDeletion < Self.collectionTimeout else {
+                    throw Failure.failed(
+                        "The disks are too full for deletes, after \(count) keys. Enlarge them, and repeat the command."
+                    )
+                }
+                // Disks that admit any deletion admit that of one key.
+                maxKeys = 1
+                try await Task.sleep(for: .seconds(1))
+            }
         }
     }
 }

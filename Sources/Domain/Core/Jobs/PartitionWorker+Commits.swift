@@ -98,8 +98,9 @@ extension PartitionWorker {
     func commit(_ jobs: [StoredJob], _ now: Instant) async {
         do {
             try await runBatch(jobs, now)
-        } catch let error as TransactionError where error.isStoreUnavailable {
-            // A smaller batch would fail too.
+        } catch let error as TransactionError where error.isStoreUnavailable && (error != .diskFull || jobs.count == 1)
+        {
+            // A smaller batch would fail too, unless the disks lack the space to copy what this one deletes.
             for job in jobs { retryLater(job) }
         } catch {
             guard jobs.count > 1 else {

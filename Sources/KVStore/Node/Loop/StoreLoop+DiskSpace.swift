@@ -16,7 +16,7 @@ extension StoreLoop {
     func noteSpace(_ freeBytes: Int, engineBytes: Int) {
         let forCompactions = options.reservedDiskBytes > 0 ? min(engineBytes, options.compactionDiskBytes) : 0
         let level = DiskLevel(freeBytes: freeBytes, compactionBytes: forCompactions, options)
-        noteReserve(freeBytes)
+        noteReserve(min(freeBytes, NodeUsage.maxBytes), compactionBytes: forCompactions)
         store.measuredDiskLevel = level
         if level == .full {
             shedWrites(.nothing)
@@ -30,18 +30,18 @@ extension StoreLoop {
         }
     }
 
-    /// Sets how much may be deleted until the next check. The copies of deleted values must neither make the disk
+    /// Sets how much may be copied until the next check. The copies of replaced values must neither make the disk
     /// `spent`, nor, until they are collected, take the space that is kept for compactions.
-    private func noteReserve(_ freeBytes: Int) {
-        let lowest = options.spentDiskBytes
+    private func noteReserve(_ freeBytes: Int, compactionBytes: Int) {
         let (written, retained) = (store.versionBytes, store.retainedBytes)
-        if store.room == .enough || retained < reclaiming.retainedBytes { reclaiming.retainedBytes = retained }
+        let isAboveReserve = store.room == .enough && freeBytes - compactionBytes >= options.reservedDiskBytes
+        if isAboveReserve || retained < reclaiming.retainedBytes { reclaiming.retainedBytes = retained }
         let unflushed = max(0, written - reclaiming.flushedVersionBytes)
-        let byFreeSpace = freeBytes - lowest - unflushed
-        let byCollection = options.reservedDiskBytes - lowest - (retained - reclaiming.retainedBytes)
-        store.reserveEnd = written + min(byFreeSpace, byCollection)
-        // The engine may have flushed some of them by itself.
-        if store.room == .little, byFreeSpace <= 0, unflushed > 0 { mustFlush = true }
+        let byFreeSpace = freeBytes - options.spentDiskBytes - unflushed - (isAboveReserve ? compactionBytes : 0)
+        let byCollection = options.copyReserveBytes - (retained - reclaiming.retainedBytes)
+        store.reserveEnd = written + (isAboveReserve ? byFreeSpace : min(byFreeSpace, byCollection))
+        // Copies that the engine has flushed by itself count twice until the next flush.
+        if store.room > .nothing, unflushed > max(0, byFreeSpace / 4) { mustFlush = true }
     }
 
     /// Stops accepting writes and transfers leaderships away. The next maintenance checks the free space again.

@@ -44,7 +44,11 @@ extension StoreLoop {
     // MARK: Reporting
 
     var ownUsage: NodeUsage {
-        NodeUsage(freeBytes: sizes.freeBytes, leaderships: store.partitions.compactMap(ownLeadership))
+        NodeUsage(
+            freeBytes: sizes.freeBytes,
+            leaderships: store.partitions.compactMap(ownLeadership),
+            copySpace: copySpace(of: node)
+        )
     }
 
     private func ownLeadership(of partition: PartitionID) -> Leadership? {

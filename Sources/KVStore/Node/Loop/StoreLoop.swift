@@ -364,7 +364,7 @@ public final class StoreLoop {
                 return hasMore
             }
             freeBytes = try? logDirectory.freeBytes()
-            if let freeBytes, freeBytes < options.tightDiskBytes + options.compactionDiskBytes {
+            if let freeBytes, freeBytes < options.lowDiskBytes + options.compactionDiskBytes {
                 engineBytes = (try? engine.fileBytes(in: KeyRange([0x00], [0xFF]))) ?? 0
             }
         } completion: { [self] in

@@ -222,7 +222,7 @@ extension Transactions {
         }
     }
 
-    /// Locks the one key or range that a draft reads, and returns the attempt with that lock.
+    /// Locks the keys or the range that a draft reads in one partition, and returns the attempt with that lock.
     ///
     /// The draft starts at `.max`. No version is newer, so it passes validation.
     func lock(
@@ -293,7 +293,7 @@ extension TransactionError {
         case .moved: self = .noLeader
         case .died(let key), .timedOut(let key): self = .conflict(key: key)
         case .overloaded: self = .overloaded
-        case .diskFull: self = .diskFull
+        case .diskFull, .copiesTooMuch: self = .diskFull
         case .invalid(let error): self = .invalid(error)
         case .tooOld, .outcome(.tooOld): self = .snapshotTooOld
         case .unreadable(let text): self = .unreadable(text)

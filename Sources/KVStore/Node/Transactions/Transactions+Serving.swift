@@ -100,7 +100,7 @@ extension Transactions {
         case .confirm(let number): confirm(number, leadership)
         case .fetchTimestamp(let number): wantTimestamp(for: .participant(leadership, number))
         case .propose(let number, let proposal):
-            if !queuesResolution(proposal.command, number, leadership) { propose(proposal, number, leadership) }
+            if !queuesResolution(proposal.command, number, leadership) { admitCopies(of: proposal, number, leadership) }
         case .ask(let holder, let key): ask(about: holder, at: key, leadership)
         case .respond(let number, let response): complete(number, leadership, response)
         }
@@ -159,9 +159,14 @@ extension Transactions {
         do throws(RequestRefusal) {
             try loop.submit(command, to: leadership.partition, for: .participant(leadership, number))
         } catch {
-            event(leadership) { participant, now, contents in
-                participant.refused(number, PartitionResponse(error), now: now, contents: contents)
-            }
+            refuse(number, PartitionResponse(error), leadership)
+        }
+    }
+
+    /// Ends a step whose proposal has not reached the log.
+    func refuse(_ number: UInt64, _ response: PartitionResponse, _ leadership: ServedPartition) {
+        event(leadership) { participant, now, contents in
+            participant.refused(number, response, now: now, contents: contents)
         }
     }
 

@@ -63,6 +63,7 @@ final class Transactions {
     var watches: [ChangesWatch: ChangesWatchers] = [:]
 
     var counts = TransactionCounts()
+    var copies = CopyAdmission()
     var recordHorizon = RecordHorizon()
     var writeQueue = WriteQueue<QueuedWrite>()
 
@@ -167,6 +168,7 @@ final class Transactions {
         keepTime()
         expireTimestampCallers()
         expireAttempts()
+        continueCopyAdmission()
         continueCollection()
         continueFeeds(of: visited)
         continueFollowing()

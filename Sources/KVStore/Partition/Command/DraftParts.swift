@@ -8,6 +8,7 @@ struct DraftParts {
     var changes: [Footprint.Use] = []
     let origin: DraftOrigin?
     let mayUseReserve: Bool
+    let isExpiry: Bool
     /// Whether the changes' keys are strictly ascending, which rules out duplicates.
     private(set) var hasOrderedChanges = true
 
@@ -20,6 +21,7 @@ struct DraftParts {
     init(_ draft: TransactionDraft) {
         origin = draft.origin
         mayUseReserve = draft.mayUseReserve
+        isExpiry = draft.isExpiry
         start = draft.start
         reads = draft.reads.map { $0[...] }
         ranges = draft.ranges
@@ -36,6 +38,7 @@ struct DraftParts {
         let limit = TransactionLimits.operations
         let bytesBefore = reader.remaining
         mayUseReserve = reader.skip(TransactionDraft.reserveTag)
+        isExpiry = reader.skip(TransactionDraft.expiryTag)
         origin = try DraftOrigin(from: &reader)
         start = try reader.flag("start") ? try reader.timestamp("start") : nil
         for _ in 0..<(try reader.count("reads", upTo: limit)) { reads.append(try reader.keyPart("reads")) }

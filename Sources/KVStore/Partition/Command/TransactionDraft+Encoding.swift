@@ -1,6 +1,7 @@
 /// The encoding of a draft:
 ///
 ///     8: only if it may use the disk reserve
+///     20: only if it ends a lease
 ///     origin: only in a restore; see ``DraftOrigin``
 ///     start: 0, or 1 and a timestamp │ how many reads │ key … │ how many ranges │ lower upper …
 ///     how many checks │ key condition … │ how many changes │ key change …
@@ -12,6 +13,7 @@
 ///     addition    delta: 8 bytes │ 1 for a floor + 2 for a ceiling │ floor: 8 bytes │ ceiling: 8 bytes
 extension TransactionDraft {
     static let reserveTag: UInt8 = 8
+    static let expiryTag: UInt8 = 20
 
     func encode(into bytes: inout [UInt8]) throws(FieldError) {
         try validate()
@@ -21,6 +23,7 @@ extension TransactionDraft {
     /// Appends the encoding without validation, for a receiver that validates it while decoding.
     func write(into bytes: inout [UInt8]) {
         if mayUseReserve { bytes.append(Self.reserveTag) }
+        if isExpiry { bytes.append(Self.expiryTag) }
         origin?.write(into: &bytes)
         bytes.append(start == nil ? 0 : 1)
         if let start { bytes.appendTimestamp(start) }
@@ -87,6 +90,7 @@ extension TransactionDraft {
         )
         origin = parts.origin
         mayUseReserve = parts.mayUseReserve
+        isExpiry = parts.isExpiry
     }
 }
 

@@ -7,14 +7,14 @@
 ///     }
 ///
 /// **Retries.** After a conflict, the closure runs again on a newer snapshot, until the deadline. It must therefore
-/// have no side effects. After ``lockingAfter`` conflicts it locks the keys that it reads, so that it finishes even
+/// have no side effects. After ``lockingAfter`` conflicts it takes locks on what it reads, so that it finishes even
 /// under heavy contention.
 ///
 /// **Outcomes.** A normal return means committed and durable. Every error except `unknown` means that nothing changed
 /// and nothing will. To run exactly once despite `unknown`, a transaction inserts a record under an idempotency key and
 /// is retried with the same key.
 public struct Database: Sendable {
-    /// The number of failed attempts after which a transaction locks the keys that it reads.
+    /// The number of failed attempts after which a transaction takes locks.
     public static let lockingAfter = 3
 
     let backend: any TransactionBackend
@@ -35,23 +35,20 @@ public struct Database: Sendable {
     ) async throws -> Committed<Value> {
         let deadline = backend.now + min(patience, TransactionLimits.longestPatience)
         var attempt = backend.attempt(age: nil)
-        var failures = 0
         var timeoutError = TransactionError.overloaded
-        var keyFailures = 0
-        var contended: [KeyRange] = []
+        var contention = Contention()
         let scope = ReadScope.of(self)
         while true {
             let transaction = Transaction(
                 backend,
                 attempt: attempt,
-                isLocking: keyFailures >= Self.lockingAfter,
+                isLocking: contention.needsLockingReads,
                 deadline: deadline,
                 permanentKeys: permanentKeys,
-                scope: failures < Self.lockingAfter ? scope : nil
+                scope: contention.needsLocks ? nil : scope
             )
             do {
-                let locked = failures >= Self.lockingAfter ? contended : []
-                return try await run(body, transaction, locking: locked, deadline, scope)
+                return try await run(body, transaction, after: contention, deadline, scope)
             } catch is OutdatedAttempt {
                 scope?.discard()
             } catch {
@@ -60,12 +57,7 @@ public struct Database: Sendable {
                 // Without a key, the attempt was only too slow.
                 if !key.isEmpty { timeoutError = .conflict(key: key) }
                 guard backend.remaining(until: deadline) > .zero else { throw timeoutError }
-                failures += 1
-                if let range = transaction.rangeToLock(afterConflictOn: key), !contended.contains(range) {
-                    contended.append(range)
-                }
-                // Each key's lock takes a round, during which a locked range would hold up its writers.
-                if !contended.contains(where: { $0.contains(key) }) { keyFailures += 1 }
+                contention.noteConflict(on: key, of: transaction)
             }
             attempt = backend.attempt(age: attempt.age)
         }
@@ -77,14 +69,14 @@ public struct Database: Sendable {
     private func run<Value>(
         _ body: (Transaction) async throws -> Value,
         _ transaction: Transaction,
-        locking ranges: [KeyRange],
+        after contention: Contention,
         _ deadline: MonotonicTime,
         _ scope: ReadScope?
     ) async throws -> Committed<Value> {
         let value: Value
         let draft: TransactionDraft
         do {
-            for range in ranges { try await transaction.lock(range) }
+            if contention.needsLocks { try await transaction.lock(contention.keys, and: contention.ranges) }
             value = try await body(transaction)
             if let failure = transaction.lockFailure { throw failure }
             draft = transaction.draft

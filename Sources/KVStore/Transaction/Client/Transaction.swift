@@ -6,7 +6,7 @@ public final class Transaction {
     private let backend: any TransactionBackend
     private let deadline: MonotonicTime
     private var changes = ChangeSet()
-    private var reads: [[UInt8]] = []
+    private(set) var reads: [[UInt8]] = []
     private var readValues: [HashedKey: StoredEntry?] = [:]
     /// The reads that have left out part of a value. Never iterated.
     private var partialValues: [HashedKey: StoredEntry] = [:]
@@ -21,6 +21,7 @@ public final class Transaction {
     /// Whether the closure knows the snapshot's timestamp, and so may depend on more than the commit checks.
     private(set) var hasUsedTime = false
     private var mayUseReserve = false
+    private var isExpiry = false
     private(set) var attempt: TransactionAttempt
     /// The error of a failed locking read. The lock may or may not be held, so this attempt must not lock or commit
     /// anything more, even if the closure catches the error.
@@ -234,7 +235,14 @@ public final class Transaction {
     /// for small writes that keep a promise or help to free space. Has no effect below feature level 3.
     package func allowDiskReserve() { mayUseReserve = backend.level >= Self.levelOfDiskReserve }
 
-    // MARK: Range locks
+    /// Like ``allowDiskReserve()``, for the end of a lease. From feature level 7, it goes on while other deletes wait for
+    /// garbage collection.
+    package func allowExpiryReserve() {
+        allowDiskReserve()
+        isExpiry = backend.level >= .copyAdmission
+    }
+
+    // MARK: Locks
 
     /// Returns the scanned range that a conflict on `key` has invalidated, if later attempts should lock it.
     ///
@@ -249,9 +257,10 @@ public final class Transaction {
         return own.isEmpty || own.contains { $0.kind == .delete } ? range : nil
     }
 
-    func lock(_ range: KeyRange) async throws(TransactionError) {
-        precondition(snapshot == nil, "a range must be locked before the snapshot is taken")
-        try await backend.lock(range, &attempt, until: deadline)
+    func lock(_ keys: [[UInt8]], and ranges: [KeyRange]) async throws(TransactionError) {
+        precondition(snapshot == nil, "locks must be taken before the snapshot")
+        for range in ranges { try await backend.lock(range, &attempt, until: deadline) }
+        try await backend.lock(keys, &attempt, until: deadline)
     }
 
     // MARK: Draft
@@ -269,6 +278,7 @@ public final class Transaction {
             changes: changes.ordered
         )
         draft.mayUseReserve = mayUseReserve
+        draft.isExpiry = isExpiry
         return draft
     }
 

@@ -397,7 +397,7 @@ struct Coordinator: Hashable {
         case .died(let key), .timedOut(let key): .conflict(key: key)
         case .moved: .noLeader
         case .overloaded: .overloaded
-        case .diskFull: .diskFull
+        case .diskFull, .copiesTooMuch: .diskFull
         case .invalid(let error): .invalid(error)
         case .unreadable(let text): .unreadable(text)
         case .tooOld: .snapshotTooOld

@@ -70,6 +70,7 @@ private struct Share {
         self.anchor = anchor
         draft = TransactionDraft(start: whole.start)
         draft.mayUseReserve = whole.mayUseReserve
+        draft.isExpiry = whole.isExpiry
     }
 
     /// The key under which the partition records the step's outcome, and where a late step looks for its tombstone.

@@ -21,6 +21,7 @@ extension PartitionResponse {
         static let changes: UInt8 = 14
         static let countedPage: UInt8 = 30
         static let bounds: UInt8 = 40
+        static let copiesTooMuch: UInt8 = 41
     }
 
     private static let textBytes = 4 << 10
@@ -80,6 +81,7 @@ extension PartitionResponse {
             bytes.appendString(key[...])
         case .overloaded: bytes.append(Tag.overloaded)
         case .diskFull: bytes.append(Tag.diskFull)
+        case .copiesTooMuch: bytes.append(Tag.copiesTooMuch)
         case .invalid(let error):
             bytes.append(Tag.invalid)
             bytes.appendText(error.field)
@@ -118,6 +120,7 @@ extension PartitionResponse {
         case Tag.timedOut: self = .timedOut(key: try reader.bound("key"))
         case Tag.overloaded: self = .overloaded
         case Tag.diskFull: self = .diskFull
+        case Tag.copiesTooMuch: self = .copiesTooMuch
         case Tag.invalid:
             let field = try reader.text("field", upTo: Self.textBytes)
             self = .invalid(FieldError(field, try reader.text("rule", upTo: Self.textBytes)))

@@ -1,0 +1,40 @@
+/// A node's disk space for the values that deletes and overwrites copy to the history.
+struct CopySpace: Hashable, Sendable {
+    /// How much more its replicas may copy. Negative once they have exceeded the limit.
+    var allowedBytes: Int
+    /// What the node has reserved as a leader. It counts against every disk, wherever the replicas are.
+    var reservedBytes = 0
+
+    var encoded: [UInt8] {
+        var bytes: [UInt8] = []
+        bytes.appendFixed(Int64(allowedBytes))
+        bytes.appendNumber(min(reservedBytes, NodeUsage.maxBytes))
+        return bytes
+    }
+}
+
+extension CopySpace {
+    init(encoded bytes: ArraySlice<UInt8>) throws(FieldError) {
+        var reader = FieldReader(bytes)
+        let allowed = Int(try reader.fixed("allowed bytes", as: Int64.self))
+        allowedBytes = max(-NodeUsage.maxBytes, min(allowed, NodeUsage.maxBytes))
+        reservedBytes = try reader.count("reserved bytes", upTo: NodeUsage.maxBytes)
+    }
+}
+
+extension StoreLoopOptions {
+    /// The copies that may await garbage collection on a disk at its reserve: 96 MiB.
+    var copyReserveBytes: Int { reservedDiskBytes - spentDiskBytes }
+    /// The largest copy that needs space only on a quorum: 12 MiB. The batches of Gala's own tools are smaller.
+    var copyBatchBytes: Int { copyReserveBytes / 8 }
+    /// How far the ends of leases may exceed an allowance: 4 MiB.
+    var expiryCopyBytes: Int { copyReserveBytes / 24 }
+
+    /// The part of an allowance that is set aside for unmeasured steps. The largest transaction fits into the rest.
+    func unmeasuredCopyBytes(of allowedBytes: Int) -> Int { max(0, allowedBytes - lowDiskBytes) / 2 }
+}
+
+extension FeatureLevel {
+    /// Drafts may be marked as expiries, and leaders may respond with ``PartitionResponse/copiesTooMuch``.
+    static let copyAdmission: FeatureLevel = 7
+}

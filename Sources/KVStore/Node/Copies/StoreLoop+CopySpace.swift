@@ -1,0 +1,65 @@
+internal import Raft
+
+/// What this node knows of the ``CopySpace`` of all nodes.
+extension StoreLoop {
+    /// Returns nil for a node that has not measured or reported its disk, which counts as having space.
+    func copySpace(of other: NodeID) -> CopySpace? {
+        guard let freeBytes = freeBytes(of: other) else { return nil }
+        guard other == node else {
+            // Earlier releases report only their free space.
+            return state(of: other)?.usage?.copySpace ?? CopySpace(allowedBytes: freeBytes - options.spentDiskBytes)
+        }
+        return CopySpace(
+            allowedBytes: store.reserveEnd - store.versionBytes,
+            reservedBytes: transactions.copies.reservedBytes
+        )
+    }
+
+    var copyBytesReservedByPeers: Int { peers.reduce(0) { $0 + (copySpace(of: $1)?.reservedBytes ?? 0) } }
+
+    /// Whether the node has just started and does not know its free space yet. The check may also fail for good.
+    var awaitsFirstDiskCheck: Bool {
+        sizes.freeBytes == nil && options.reservedDiskBytes > 0 && ticks < 2 * options.maintenanceTicks
+    }
+
+    /// The upper bounds that each node may admit without measuring or polling.
+    var unmeasuredCopyShare: Int {
+        if awaitsFirstDiskCheck { return options.copyBatchBytes }
+        let nodes = [node] + peers
+        let least = nodes.compactMap { copySpace(of: $0)?.allowedBytes }.min() ?? NodeUsage.maxBytes
+        return options.unmeasuredCopyBytes(of: least) / nodes.count
+    }
+
+    /// Fetches new reports from the nodes that are heard.
+    func pollCopySpace(then completion: @escaping () -> Void) {
+        let heard = peers.filter { !store.silentNodes.contains($0) }
+        guard let timeout = options.placement?.stateTicks, !heard.isEmpty else { return completion() }
+        var remaining = heard.count
+        for other in heard {
+            requestState(of: other, patienceTicks: timeout) {
+                remaining -= 1
+                if remaining == 0 { completion() }
+            }
+        }
+    }
+
+    /// Whether the disks of a step's partition can hold its copies in addition to `reservedBytes`.
+    func hasSpace(for step: CopyingStep, after reservedBytes: Int) -> Bool {
+        guard let configuration = store.replicas[step.leadership.partition]?.core.configuration else { return true }
+        // One value may exceed the allowance, so that every key can be deleted as long as any allowance is left.
+        let excess = step.largestBytes + (step.draft.isExpiry ? options.expiryCopyBytes : 0)
+        let short = configuration.members.map(\.node).filter { member in
+            guard let allowed = copySpace(of: member)?.allowedBytes else { return false }
+            return reservedBytes + step.copiedBytes - excess >= allowed - options.unmeasuredCopyBytes(of: allowed)
+        }
+        if short.isEmpty { return true }
+        let hasQuorum = configuration.isQuorum { !short.contains($0.node) && !store.silentNodes.contains($0.node) }
+        guard hasQuorum, !short.contains(node) else { return false }
+        // Batches leave time to pause a follower before its disk is full. The domain's callers cannot choose them, and
+        // one disk must not stop the site.
+        if step.copiedBytes <= options.copyBatchBytes || step.draft.changes.first?.key.first == KeySpace.domain {
+            return true
+        }
+        return short.allSatisfy { store.diskLevel(of: $0) >= .spent }
+    }
+}

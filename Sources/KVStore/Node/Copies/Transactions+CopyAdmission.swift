@@ -1,0 +1,114 @@
+internal import Raft
+
+/// The state of a node's admission by copied bytes. The participants' limit on requests bounds its lists.
+struct CopyAdmission {
+    fileprivate var reservations = CopyReservations()
+    /// This node's share of the space for unmeasured steps.
+    fileprivate var maxUnmeasuredBytes = 0
+    /// The measured steps that have no claim, in order of arrival.
+    fileprivate var waiting: [CopyingStep] = []
+    /// The bytes of the steps for which the other nodes are being polled.
+    fileprivate var claimedBytes = 0
+
+    /// See ``CopySpace/reservedBytes``.
+    var reservedBytes: Int { reservations.measuredBytes + claimedBytes }
+}
+
+/// Admits steps by the bytes that they copy to the history. A few kilobytes of deletes can copy a gigabyte, and a disk
+/// that they fill cannot run the garbage collection that would free it.
+///
+///     the largest possible values fit ─────────────────────────────────────▶ reserve ──▶ propose
+///     otherwise: measure ──▶ claim ──▶ poll the other nodes ──▶ it fits ───▶ reserve ──▶ propose
+///                              ▲                                  │
+///                              └── reservations are in the way ───┴──▶ refuse
+///
+/// Leaders on several nodes write to the same disks. Each reports its claim from before its poll, so of two concurrent
+/// claims at least one counts the other.
+extension Transactions {
+    /// How long a step waits for the reservations of others.
+    private static var reservationWaitTicks: Int { 150 }
+    private static var claimBackoffTicks: Int { 5 }
+    private static var shareUpdateTicks: Int { 10 }
+
+    /// Proposes a step once the disks have space for its copies, or refuses it.
+    func admitCopies(of proposal: Participant.Proposal, _ number: UInt64, _ leadership: ServedPartition) {
+        guard let draft = proposal.command.copyingDraft else { return propose(proposal, number, leadership) }
+        let bound = draft.maxCopiedBytes
+        if bound == 0 { return propose(proposal, number, leadership) }
+        if copies.reservations.unmeasuredBytes + bound <= copies.maxUnmeasuredBytes {
+            reserve(bound, isMeasured: false, for: proposal, leadership)
+            return propose(proposal, number, leadership)
+        }
+        measure(CopyingStep(proposal, number, leadership, draft))
+    }
+
+    func admitMeasured(_ step: CopyingStep) {
+        if step.leadership.isOver { return }
+        if let failure = step.failure { return refuse(step.number, failure, step.leadership) }
+        if step.isProportionate { return propose(step.proposal, step.number, step.leadership) }
+        step.lastTick = loop.ticks + Self.reservationWaitTicks
+        copies.waiting.append(step)
+        claimSpace()
+    }
+
+    func continueCopyAdmission() {
+        copies.reservations.releaseFinished(in: loop.store, at: loop.ticks)
+        if loop.ticks % Self.shareUpdateTicks == 1 { copies.maxUnmeasuredBytes = loop.unmeasuredCopyShare }
+        claimSpace()
+    }
+
+    /// Starts a poll for the steps that are due, unless one is under way.
+    private func claimSpace() {
+        guard copies.claimedBytes == 0, !copies.waiting.isEmpty else { return }
+        if loop.awaitsFirstDiskCheck {
+            loop.maintenanceIsDue = true
+            return loop.wake()
+        }
+        let now = loop.ticks
+        let due = copies.waiting.filter { $0.nextTick <= now }
+        if due.isEmpty { return }
+        copies.waiting.removeAll { $0.nextTick <= now }
+        copies.claimedBytes = due.reduce(0) { $0 + $1.copiedBytes }
+        loop.pollCopySpace { [unowned self] in
+            for step in due where !step.leadership.isOver { decide(step) }
+            copies.claimedBytes = 0
+            claimSpace()
+        }
+    }
+
+    private func decide(_ step: CopyingStep) {
+        if loop.hasSpace(for: step, after: copies.reservations.measuredBytes + loop.copyBytesReservedByPeers) {
+            reserve(step.copiedBytes, isMeasured: true, for: step.proposal, step.leadership)
+            return propose(step.proposal, step.number, step.leadership)
+        }
+        guard loop.ticks < step.lastTick, loop.hasSpace(for: step, after: 0) else {
+            // A leader that sheds writes may be about to hand over, for which the sender waits after `diskFull`.
+            let isFinal = loop.level >= .copyAdmission && !loop.store.shedsWrites
+            return refuse(step.number, isFinal ? .copiesTooMuch : .diskFull, step.leadership)
+        }
+        // Nodes whose claims have collided try again at different times.
+        let rank = loop.peers.count { $0 < loop.node }
+        step.nextTick = loop.ticks + (rank + 1) * Self.claimBackoffTicks
+        copies.waiting.append(step)
+    }
+
+    /// Reserves space for the partition's next entry.
+    private func reserve(
+        _ bytes: Int,
+        isMeasured: Bool,
+        for proposal: Participant.Proposal,
+        _ leadership: ServedPartition
+    ) {
+        guard let replica = loop.store.replicas[leadership.partition] else { return }
+        let transaction: TransactionID? = if case .prepare(let prepare) = proposal.command { prepare.id } else { nil }
+        copies.reservations.add(
+            CopyReservations.Reservation(
+                partition: leadership.partition,
+                index: replica.core.lastIndex.next,
+                transaction: transaction,
+                bytes: bytes,
+                isMeasured: isMeasured
+            )
+        )
+    }
+}

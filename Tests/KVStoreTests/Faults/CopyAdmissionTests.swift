@@ -1,0 +1,166 @@
+import Raft
+import TestAssertions
+import Testing
+
+@testable import KVStore
+@testable import KVStoreHarness
+
+/// Admission by the bytes that a step copies. A `FaultCluster` is `spent` below 640 KiB, and its reserve is 384 KiB.
+@Suite struct CopyAdmissionTests {
+    private static let valueBytes = 20 << 10
+    private let nodes: FaultCluster
+
+    init() throws {
+        nodes = try FaultCluster { options in
+            options.transactions.collection.retention = .seconds(8)
+            options.transactions.collection.waitTicks = 100
+            options.transactions.collection.longestWaitTicks = 100
+            options.transactions.collection.fullDiskRetention = .seconds(4)
+            options.transactions.collection.fullDiskWaitTicks = 100
+        }
+    }
+
+    /// Writes values to one of the two partitions, and returns their deletions.
+    private func fill(
+        _ count: UInt8,
+        in partition: Int = 0,
+        bytes: () -> Int = { valueBytes }
+    ) throws -> [TransactionDraft.Change] {
+        try (0..<count).map { number in
+            let key = FaultCluster.keys[partition] + [number]
+            expect(try nodes.commit([.init(key: key, .put([UInt8](repeating: 7, count: bytes())))]) == nil)
+            return .init(key: key, .delete)
+        }
+    }
+
+    private func leave(kibibytes: Int, on short: [UInt64] = [1, 2, 3]) {
+        nodes.leave(kibibytes << 10, on: short)
+        nodes.run(seconds: 2)
+    }
+
+    /// Commits the drafts concurrently, and returns their errors in order.
+    private func commit(_ drafts: [TransactionDraft]) throws -> [TransactionError?] {
+        var errors = [TransactionError?](repeating: nil, count: drafts.count)
+        var pending = drafts.count
+        for (index, draft) in drafts.enumerated() {
+            let loop = nodes.loops[index % 3]
+            loop.commit(draft, loop.transactionAttempt(age: nil), patience: .seconds(5)) { result in
+                if case .failure(let error) = result { errors[index] = error }
+                pending -= 1
+            }
+        }
+        try #require(nodes.cluster.run(milliseconds: 10_000) { pending == 0 })
+        return errors
+    }
+
+    @Test(arguments: [(1_000, 15), (1_500, 40)])
+    func aDeletionIsAdmittedOnlyIfItsCopiesFit(kibibytes: Int, fitting: Int) throws {
+        let deletes = try fill(50)
+        leave(kibibytes: kibibytes)
+        let start = nodes.cluster.milliseconds
+        for node in UInt64(1)...3 { expect(try nodes.commit(deletes, at: node) == .diskFull) }
+        #expect(nodes.cluster.milliseconds - start < 200)
+        expect(try nodes.commit(Array(deletes.prefix(fitting))) == nil)
+    }
+
+    @Test func overwritesCopyToo() throws {
+        let puts = try fill(50).map { TransactionDraft.Change(key: $0.key, .put([1])) }
+        leave(kibibytes: 1_500)
+        expect(try nodes.commit(puts) == .diskFull)
+        expect(try nodes.commit(Array(puts.prefix(30))) == nil)
+    }
+
+    @Test func thePartsOfATransactionCountTogether() throws {
+        let (first, second) = (try fill(12), try fill(12, in: 1))
+        leave(kibibytes: 1_000)
+        expect(try nodes.commit(first + second) == .diskFull)
+        expect(try nodes.commit(first + second.prefix(4)) == nil)
+        nodes.run(seconds: 1)
+        #expect(nodes.loops.map(\.transactions.copies.reservedBytes) == [0, 0, 0])
+    }
+
+    @Test(arguments: [false, true])
+    func concurrentDeletionsCountTogether(haveOneLeader: Bool) throws {
+        let deletes = haveOneLeader ? try fill(24) : try fill(12) + fill(12, in: 1)
+        leave(kibibytes: 1_000)
+        for (key, target) in zip(FaultCluster.keys, nodes.cluster.ids) {
+            let partition = try nodes.partition(of: key)
+            for loop in nodes.loops { try? loop.store.transferLeadership(of: partition, to: target) }
+        }
+        nodes.run(seconds: 1)
+        let leaders = try deletes.map { nodes.loops[0].leader(of: try nodes.partition(of: $0.key)) }
+        #expect(Set(leaders).count == (haveOneLeader ? 1 : 2))
+        let errors = try commit([deletes[..<12], deletes[12...]].map { TransactionDraft(changes: Array($0)) })
+        #expect(Set(errors) == [nil, .diskFull])
+    }
+
+    @Test func oneShortFollowerRefusesLargeDeletionsButNotBatchesOrTheDomains() throws {
+        let (deletes, domain) = (try fill(24), try fill(24, in: 1))
+        leave(kibibytes: 1_000, on: [3])
+        expect(try nodes.commit(deletes) == .diskFull)
+        for start in stride(from: 0, to: 24, by: 2) {
+            expect(try nodes.commit(Array(deletes[start..<start + 2])) == nil)
+        }
+        expect(try nodes.commit(domain) == nil)
+    }
+
+    @Test func aRestartedClusterMeasuresItsDisksFirst() throws {
+        let deletes = try fill(30)
+        leave(kibibytes: 1_000)
+        let options = nodes.loops[0].options
+        nodes.cluster.end()
+        try nodes.cluster.startAll(options)
+        expect(try nodes.commit(deletes) == .diskFull)
+    }
+
+    @Test func aLeaseEndsWhileDeletesWaitForGarbageCollection() throws {
+        let deletes = try fill(30)
+        leave(kibibytes: 1_000)
+        expect(try nodes.commit(Array(deletes[..<18])) == nil)
+        nodes.run(seconds: 1)
+        expect(try nodes.commit([deletes[18]]) == .diskFull)
+        var expiry = TransactionDraft(changes: Array(deletes[18...]))
+        expiry.isExpiry = true
+        expect(try commit([expiry]) == [.diskFull])
+        expiry.changes = [deletes[18]]
+        expect(try commit([expiry]) == [nil])
+    }
+
+    @Test func ampleDisksMeasureNothing() throws {
+        expect(try nodes.commit(fill(5)) == nil)
+        #expect(nodes.loops.map(\.transactions.copies.reservedBytes) == [0, 0, 0])
+    }
+
+    /// The engine's files are not on the simulated disks, so the test takes the uncollected copies from their space.
+    @Test(
+        arguments: [(DiskLevel.ample, 9_000), (.low, 4_200), (.tight, 1_200), (.reserve, 1_000), (.reserve, 800)],
+        1...2
+    )
+    func everythingCanBeDeletedFromEachLevel(start: (level: DiskLevel, kibibytes: Int), seed: Int) throws {
+        var random = SeededGenerator(seed: UInt64(start.kibibytes + seed))
+        var batches = try [0, 1].map { partition in
+            try fill(40, in: partition) { Int.random(in: 1...Self.valueBytes, using: &random) }
+        }
+        if seed == 2 { batches = [batches.joined().shuffled(using: &random)] }
+        leave(kibibytes: start.kibibytes)
+        #expect(nodes.loops[0].store.diskLevel == start.level)
+        for _ in 0..<100 where !batches.isEmpty {
+            let errors = try commit(batches.map { TransactionDraft(changes: $0) })
+            #expect(Set(errors).isSubset(of: [nil, .diskFull]))
+            batches = zip(batches, errors).filter { $1 != nil }.flatMap { batch, _ in
+                let cut = Int.random(in: 1...batch.count, using: &random)
+                return [Array(batch[..<cut]), Array(batch[cut...])].filter { !$0.isEmpty }
+            }
+            let freeBytes = start.kibibytes << 10 - (nodes.loops.map(\.store.retainedBytes).max() ?? 0)
+            #expect(freeBytes > nodes.loops[0].options.spentDiskBytes - 2 * Self.valueBytes)
+            nodes.leave(freeBytes)
+            nodes.run(seconds: 1)
+        }
+        #expect(batches.isEmpty)
+        nodes.run(seconds: 12)
+        for key in FaultCluster.keys {
+            expect(try nodes.rows(PartitionKeys.Space.current, near: key) == 0)
+            expect(try nodes.rows(PartitionKeys.Space.history, near: key) == 0)
+        }
+    }
+}
