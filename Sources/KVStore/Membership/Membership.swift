@@ -15,6 +15,9 @@ package struct MembershipOptions: Hashable, Sendable {
     package var comparisonTicks = 8_640_000
     /// How much a comparison reads in each tick.
     package var comparisonBytesPerTick = 128 << 10
+    /// A leader begins no daily comparison while those of its other partitions cover this much. Each scan keeps the
+    /// engine's files from being deleted, also while it waits for its turn.
+    var concurrentComparisonBytes = 256 << 20
 
     package init(cluster: ClusterID) { self.cluster = cluster }
 }

@@ -117,11 +117,24 @@ extension StoreLoop {
             for report in try store.advanceScans(maxBytes: membership.options.comparisonBytesPerTick) { note(report) }
         }
         guard ticks % options.maintenanceTicks == 0, let topology, topology.isSteady else { return }
+        beginDueComparisons(topology, membership)
+    }
+
+    /// The most overdue partition goes first, so each has its turn even if all of them take longer than the interval.
+    private func beginDueComparisons(_ topology: Topology, _ membership: Membership) {
         let interval = membership.options.comparisonTicks
-        for group in topology.groups where store.leader(of: group.partition) == node {
+        func dueTick(_ group: GroupRecord) -> Int {
             // The first comparison comes early, or a cluster that restarts every day would never have one.
-            let due = membership.comparisons[group.partition].map { $0.began + interval } ?? interval / 24
-            guard ticks >= due, !isComparing(group, membership) else { continue }
+            membership.comparisons[group.partition].map { $0.began + interval } ?? interval / 24
+        }
+        func size(_ group: GroupRecord) -> Int { max(1, estimatedBytes(of: group.partition) ?? 0) }
+        let led = topology.groups.filter { store.leader(of: $0.partition) == node }
+        let due = led.filter { ticks >= dueTick($0) && !isComparing($0, membership) }
+        if due.isEmpty { return }
+        var bytes = led.filter { isComparing($0, membership) }.map(size).reduce(0, +)
+        for group in due.sorted(by: { dueTick($0) < dueTick($1) }) {
+            guard bytes < membership.options.concurrentComparisonBytes else { return }
+            bytes += size(group)
             membership.orderedComparisons[group.partition] = (store.appliedPosition(of: group.partition)?.index, ticks)
             beginComparison(of: group.partition, patience: .seconds(2)) { _ in }
         }

@@ -55,6 +55,21 @@ import Testing
         for other in 1...3 as ClosedRange<UInt64> { expect(try cluster.value(at: other) == 8) }
     }
 
+    @Test func largePartitionsAreComparedInTurn() throws {
+        let cluster = ScriptedCluster(nodes: 1) { options in
+            options.loop.membership?.comparisonTicks = 1
+            options.loop.membership?.concurrentComparisonBytes = 1
+        }
+        let loop = try cluster.loop(1)
+        let start = loop.ticks
+        var maxRunning = 0
+        cluster.run {
+            maxRunning = max(maxRunning, loop.comparisonResults.count { $0.state == .running })
+            return cluster.world.systemPartitions.allSatisfy { loop.membership?.comparisons[$0]?.began ?? 0 > start }
+        }
+        #expect(maxRunning == 1)
+    }
+
     @Test func aRepairIsReported() throws {
         let cluster = try cluster()
         try change(3, to: 9, in: cluster)
