@@ -47,6 +47,24 @@ struct GarbageCollectionScheduleTests {
         #expect(pass(writes: 0) == 100)
     }
 
+    @Test("A large pass is repeated early only after enough writes", arguments: [(1, 300), (1_000, 100)])
+    func largePass(writes: Int, rest: Int) {
+        var schedule = GarbageCollectionSchedule(options, at: 0, maxRestTicks: 300)
+        var tick = 0
+        for batch in 1...100 as ClosedRange<UInt64> {
+            while !schedule.isDue(at: tick) { tick += 1 }
+            _ = schedule.takeRows(options)
+            schedule.done(options, at: tick, index: LogIndex(batch), isEnd: batch == 100)
+        }
+        schedule.wrote(writes, options)
+        var shortOfSpace = schedule
+        shortOfSpace.hurry(toWait: 10)
+        let isHurried = shortOfSpace.isDue(at: tick + 10)
+        #expect(isHurried)
+        let next = (schedule.isDue(at: tick + rest - 1), schedule.isDue(at: tick + rest))
+        #expect(next == (false, true))
+    }
+
     @Test("A failed batch is retried after a delay")
     func failure() {
         var schedule = GarbageCollectionSchedule(options, at: 0)

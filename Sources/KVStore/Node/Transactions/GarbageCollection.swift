@@ -6,6 +6,9 @@ internal import Raft
 /// **Load.** Within a pass, each row that clients write earns `rowsPerWrite` rows of collection, beyond a minimum pace.
 /// Removing a row costs at most two, so a pass always gains on the writers, and its length depends only on how much is
 /// retained. Rows that are written between passes earn nothing, which keeps the work even.
+///
+/// **Size.** A pass also visits rows that stay: every counter, and a day's transaction records. After a large pass, the
+/// next one therefore waits until clients have written a share of that size, or for `maxRestTicks`.
 struct GarbageCollectionSchedule {
     /// The earliest tick for the next batch.
     private var dueTick: Int
@@ -20,13 +23,21 @@ struct GarbageCollectionSchedule {
     private var credit = 0
     /// The tick at which the last pass ended or the last batch failed.
     private var restingSince: Int
+    private let maxRestTicks: Int
+    /// The rows that the latest pass has examined, and those that clients have written since it began.
+    private var examinedRows = 0
+    private var writtenRows = 0
 
     private static let rowsPerWrite = 3
+    /// The rows that a pass may examine without a longer rest: this many, and some for each written row.
+    private static let smallPassRows = 10_000
+    private static let examinedRowsPerWrite = 16
     /// The size of the largest batch, in multiples of the usual one. A batch blocks the loop while it is applied.
     private static let maxBatchFactor = 8
 
     /// Schedules the first pass after one delay.
-    init(_ options: GarbageCollectionOptions, at tick: Int) {
+    init(_ options: GarbageCollectionOptions, at tick: Int, maxRestTicks: Int = 0) {
+        self.maxRestTicks = maxRestTicks
         waitTicks = options.waitTicks
         dueTick = tick + options.waitTicks
         restingSince = tick
@@ -35,9 +46,14 @@ struct GarbageCollectionSchedule {
     /// Records that clients have written rows which a pass must visit.
     mutating func wrote(_ rows: Int, _ options: GarbageCollectionOptions) {
         guard rows > 0 else { return }
-        guard isInPass else { return hurry(toWait: options.waitTicks) }
+        writtenRows += rows
+        guard isInPass else { return hurry(toWait: max(options.waitTicks, restTicks)) }
         credit = min(credit + Self.rowsPerWrite * rows, 2 * Self.maxBatchFactor * options.pieceRows)
         if credit >= options.pieceRows, !isUnderWay { dueTick = 0 }
+    }
+
+    private var restTicks: Int {
+        examinedRows > Self.smallPassRows + Self.examinedRowsPerWrite * writtenRows ? maxRestTicks : 0
     }
 
     /// Shortens the current wait between passes.
@@ -50,6 +66,11 @@ struct GarbageCollectionSchedule {
         let most = min(Self.maxBatchFactor * options.pieceRows, CommandLimits.operations)
         let rows = max(options.pieceRows, min(credit, most))
         credit = max(0, credit - rows)
+        if !isInPass {
+            examinedRows = 0
+            writtenRows = 0
+        }
+        examinedRows += rows
         return rows
     }
 
@@ -83,7 +104,7 @@ struct GarbageCollectionSchedule {
         (credit, restingSince) = (0, tick)
         let isQuiet = lastIndex.map { index.rawValue <= $0.rawValue + batches } ?? false
         waitTicks = isQuiet ? min(2 * waitTicks, options.longestWaitTicks) : options.waitTicks
-        dueTick = tick + waitTicks
+        dueTick = tick + max(waitTicks, restTicks)
         lastIndex = index
         batches = 0
     }

@@ -14,8 +14,9 @@ struct PartitionCollection {
     private var versionBatches: UInt64 = 0
     private var recordBatches: UInt64 = 0
 
-    init(_ options: GarbageCollectionOptions, _ counts: GarbageCounts?, at tick: Int) {
-        versions = GarbageCollectionSchedule(options, at: tick)
+    init(_ options: GarbageCollectionOptions, _ counts: GarbageCounts?, at tick: Int, tickLength: Duration) {
+        let maxRestTicks = min(options.longestWaitTicks, Int(options.retention / tickLength) / 2)
+        versions = GarbageCollectionSchedule(options, at: tick, maxRestTicks: maxRestTicks)
         records = versions
         seen = counts ?? GarbageCounts()
         versionsAtCompletePass = seen.versions

@@ -134,7 +134,12 @@ final class Transactions {
             let own = ServedPartition(
                 partition,
                 Participant(term: term, options: options.participant),
-                PartitionCollection(options.collection, contents(of: partition)?.machine.garbage, at: loop.ticks)
+                PartitionCollection(
+                    options.collection,
+                    contents(of: partition)?.machine.garbage,
+                    at: loop.ticks,
+                    tickLength: loop.options.tick
+                )
             )
             // Until it has been measured here, or the partition would look idle after every transfer.
             own.requestsPerSecond = loop.knownLeaders.entries[partition]?.leadership.requestsPerSecond ?? 0
