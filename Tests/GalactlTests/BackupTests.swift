@@ -147,6 +147,21 @@ import Testing
         expect(try fixture.files("a") == manifest.files.map(\.name) + ["manifest.json"])
     }
 
+    @Test func anInterruptedBackupRenewsItsPinWhileItIsReadBack() async throws {
+        let fixture = Fixture()
+        var writer = BackupWriter(source: fixture.source, storage: fixture.storage("a"), base: nil, key: nil)
+        writer.limits = FileCutter.Limits(bytes: 150, keys: 1)
+        fixture.source.pagesUntilFailure = 3
+        await #expect(throws: CancellationError.self) { try await writer.run() }
+        let stored = try fixture.files("a").count { $0.hasSuffix(".lz4") }
+        fixture.source.pagesUntilFailure = .max
+        var renewals = 0
+        writer.notice = { _ in renewals = Int.max - fixture.source.pagesUntilFailure }
+        _ = try await writer.run()
+        #expect(stored > BackupWriter.defaultConcurrency)
+        #expect(renewals * BackupWriter.defaultConcurrency >= stored)
+    }
+
     @Test(arguments: [false, true])
     func aBackupStartsAgainIfItsTimestampIsGone(isClusterNew: Bool) async throws {
         let fixture = Fixture()

@@ -94,10 +94,10 @@ struct BackupFolder {
     /// Returns the index of the file whose range has a key.
     func file(containing key: [UInt8]) -> Int { (bounds.lastIndex { !key.lexicographicallyPrecedes($0) }) ?? 0 }
 
-    /// Reads all files, and describes each bad one.
-    func damage() throws(Failure) -> [String] {
+    /// Reads some files or all, and describes each bad one.
+    func damage(ofFiles indices: [Int]? = nil) throws(Failure) -> [String] {
         var damage: [String] = []
-        for batch in Array(manifest.files.indices).batches(of: BackupWriter.defaultConcurrency) {
+        for batch in (indices ?? Array(manifest.files.indices)).batches(of: BackupWriter.defaultConcurrency) {
             for read in batch.mapOnThreads({ index in Result { _ = try rows(ofFile: index) } }) {
                 if case .failure(let problem) = try Failure.verdict(of: read.get) { damage.append(problem.description) }
             }

@@ -95,13 +95,26 @@ package struct BackupWriter {
     private func resume(_ folder: BackupFolder, _ status: BackupStatus) async throws -> BackupManifest? {
         guard timestamp == nil || timestamp == UInt64(folder.manifest.timestamp) else { return nil }
         do {
-            guard try await blocking({ try folder.damage() }).isEmpty, try await hasKeys(at: folder.manifest.timestamp)
-            else { return nil }
+            guard try await hasKeys(at: folder.manifest.timestamp), try await isIntact(folder) else { return nil }
             notice("Continuing the backup from \(folder.manifest.time).")
             return try await write(folder, status)
         } catch is SnapshotExpired {
             return nil
         }
+    }
+
+    /// Reads an interrupted backup back, which can take longer than its pin lasts.
+    private func isIntact(_ folder: BackupFolder) async throws -> Bool {
+        for files in Array(folder.manifest.files.indices).batches(of: Self.defaultConcurrency) {
+            guard try await blocking({ try folder.damage(ofFiles: files) }).isEmpty else { return false }
+            try await Self.renewPin(of: folder.manifest.timestamp, in: source, at: BackupManifest.firstKey)
+        }
+        return true
+    }
+
+    /// Any page renews the pin, so this reads a single key.
+    private static func renewPin(of timestamp: String, in source: any BackupSource, at key: [UInt8]) async throws {
+        _ = try await source.page(at: timestamp, from: key, upTo: key + [0])
     }
 
     /// A cluster that was created again under the same name is empty at every earlier timestamp.
@@ -153,8 +166,8 @@ package struct BackupWriter {
         through timestamp: String
     ) async throws -> [BackupRow]? {
         guard var next = cursor, let through = UInt64(timestamp) else { return nil }
-        // Changes pin nothing, but a page does, and the comparison may still need the timestamp.
-        _ = try await source.page(at: timestamp, from: range.lower, upTo: range.lower + [0])
+        // Changes pin nothing, and the comparison may still need the timestamp.
+        try await renewPin(of: timestamp, in: source, at: range.lower)
         var buffer = ChangeBuffer()
         do {
             while buffer.bytes < maxChangeBytes {
