@@ -26,8 +26,8 @@ package struct SnapshotPin: Sendable {
     private var due: MonotonicTime
     private var mayBePinned = false
 
-    package init(_ snapshot: Snapshot, in database: Database) {
-        self.database = database
+    package init(_ snapshot: Snapshot) {
+        database = Database(snapshot.backend)
         timestamp = snapshot.timestamp
         due = database.backend.now + Self.interval
     }

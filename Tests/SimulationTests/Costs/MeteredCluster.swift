@@ -17,6 +17,7 @@ final class MeteredCluster: @unchecked Sendable {
     private(set) var trips = 0
     private(set) var responseBytes = 0
     var onTrip: () -> Void = {}
+    var tripDelay: Duration?
 
     /// Of all replicas.
     var rowsRead: Int { cluster.nodes.values.reduce(0) { $0 + ($1.failing?.rows.count ?? 0) } }
@@ -81,6 +82,7 @@ extension MeteredCluster: LoopTransactionBackend {
     ) async throws(TransactionError) -> Value {
         trips += 1
         onTrip()
+        if let tripDelay { await sleep(tripDelay) }
         let result: Result<Value, TransactionError> = await withCheckedContinuation { continuation in
             body(loop) { continuation.resume(returning: $0) }
         }

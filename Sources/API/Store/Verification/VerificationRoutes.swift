@@ -34,16 +34,32 @@ package struct VerificationRoutes: Sendable {
         progress: @escaping @Sendable (VerificationProgress) -> Void
     ) async throws -> VerificationReport {
         // Verification can take minutes and must not delay shutdown.
-        let report = try await cancelWhenGracefulShutdown {
-            var report = try await verification.run(at: timestamp, progress: progress)
-            let namespaces = try await NamespaceVerification(timestamps.database.snapshot(at: report.at))
-            for breach in namespaces.breaches { report.breach("namespace", breach) }
-            if namespaces.namespaces > 0 { report.counts.additional["namespaces"] = namespaces.namespaces }
-            return report
-        }
+        let report = try await cancelWhenGracefulShutdown { try await check(at: timestamp, progress: progress) }
         result.note(report)
         // The report is valid even if the cluster cannot write.
         try? await record(report)
+        return report
+    }
+
+    /// The namespaces go first, because the domain's verification ends the pin that both share.
+    private func check(
+        at timestamp: Timestamp?,
+        progress: @escaping @Sendable (VerificationProgress) -> Void
+    ) async throws -> VerificationReport {
+        let snapshot = try await timestamps.database.snapshot(at: timestamp)
+        let namespaces = try await NamespaceVerification(snapshot) { rows in
+            var step = VerificationProgress()
+            step.keys = rows
+            progress(step)
+        }
+        var report = try await verification.run(at: snapshot.timestamp) { [rows = namespaces.rows] step in
+            var total = step
+            total.keys += rows
+            progress(total)
+        }
+        await namespaces.pin.release()
+        for breach in namespaces.breaches { report.breach("namespace", breach) }
+        if namespaces.namespaces > 0 { report.counts.additional["namespaces"] = namespaces.namespaces }
         return report
     }
 

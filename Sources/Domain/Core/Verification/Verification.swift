@@ -66,7 +66,7 @@ public struct Verification: Sendable {
         precondition(1...Home.count ~= laneCount, "a lane has at least one home")
         let snapshot = try await database.snapshot(at: timestamp)
         // After a failure the pin is left to expire, because the store may be unreachable or shutting down.
-        var pin = SnapshotPin(snapshot, in: database)
+        var pin = SnapshotPin(snapshot)
         var pass = firstPass
         let catalog = TableCatalog(capabilities)
         let incomplete = try await Self.incompleteIndexes(of: catalog, snapshot)
@@ -86,7 +86,7 @@ public struct Verification: Sendable {
         _ snapshot: Snapshot
     ) async throws(TransactionError) -> Set<String> {
         let indexes = catalog.indexes.compactMap { index in index.backfill.map { (name: index.name, backfill: $0) } }
-        let states = try await VerificationLane.retrying { () throws(TransactionError) in
+        let states = try await Snapshot.retrying { () throws(TransactionError) in
             try await snapshot.entries(at: indexes.map(\.backfill.stateKey))
         }
         return Set(zip(indexes, states).filter { (try? $0.backfill.state(from: $1)) != .readable }.map(\.0.name))

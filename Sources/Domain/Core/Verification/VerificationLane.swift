@@ -6,8 +6,6 @@ internal import KVStore
 /// until that task has ended. This makes the unchecked `Sendable` conformance safe.
 final class VerificationLane: @unchecked Sendable {
     private static let pageEntries = 500
-    /// A read of a snapshot can be repeated, and a long verification must outlast an election.
-    private static let maxAttempts = 3
 
     private let snapshot: Snapshot
     private let buckets: Range<Int>
@@ -49,7 +47,7 @@ final class VerificationLane: @unchecked Sendable {
     /// Checks the next page. After an error, the lane must not be used again.
     func advance() async throws(TransactionError) {
         guard let range = rest else { return }
-        let page = try await Self.retrying { () throws(TransactionError) in
+        let page = try await Snapshot.retrying { () throws(TransactionError) in
             try await snapshot.scan(range, limit: Self.pageEntries)
         }
         try await lookUp(check(page))
@@ -75,7 +73,7 @@ final class VerificationLane: @unchecked Sendable {
         for start in stride(from: 0, to: expectations.count, by: TransactionLimits.operations) {
             let part = expectations[start...].prefix(TransactionLimits.operations)
             let wanted = part.map(\.key.bytes)
-            let found = try await Self.retrying { () throws(TransactionError) in try await snapshot.get(wanted) }
+            let found = try await Snapshot.retrying { () throws(TransactionError) in try await snapshot.get(wanted) }
             for (expectation, entry) in zip(part, found) {
                 guard let violation = expectation.violation(entry) else { continue }
                 if expectation.isWarning {
@@ -89,27 +87,5 @@ final class VerificationLane: @unchecked Sendable {
 
     private func finish() {
         for index in rules.indices { rules[index].finish(&report) }
-    }
-
-    static func retrying<Value>(
-        _ read: () async throws(TransactionError) -> Value
-    ) async throws(TransactionError) -> Value {
-        var attempts = 0
-        while true {
-            guard !Task.isCancelled else { throw .stopping }
-            attempts += 1
-            do throws(TransactionError) {
-                return try await read()
-            } catch {
-                guard attempts < Self.maxAttempts, Self.isTransient(error) else { throw error }
-            }
-        }
-    }
-
-    private static func isTransient(_ error: TransactionError) -> Bool {
-        switch error {
-        case .noLeader, .overloaded, .conflict: true
-        default: false
-        }
     }
 }

@@ -1,7 +1,7 @@
 /// A read-only view of the store at one timestamp.
 public struct Snapshot: Sendable {
     public let timestamp: Timestamp
-    private let backend: any TransactionBackend
+    let backend: any TransactionBackend
     /// The read cache; nil if caching is off.
     private let memory: SnapshotCache?
     private static let patience = Duration.seconds(5)
