@@ -34,6 +34,34 @@ import Testing
         expect(try await code { try await watch.next(wait: wait) } == .invalid)
     }
 
+    @Test func pollingAQuietKeyDoesNotReadTheWritesToOthers() async throws {
+        let (world, shop) = try await World.make()
+        var watch = try await shop.watch(KeySelection(key: b("quiet")), after: nil)
+        // The model's clock advances with each call to the store.
+        func costOfAPoll() async throws -> Duration {
+            let start = world.model.now
+            _ = try await watch.next(wait: .zero)
+            return world.model.now - start
+        }
+        let alone = try await costOfAPoll()
+        for _ in 0..<6 {
+            try await shop.run { $0.writes = (0..<100).map { .init(key: b("busy\($0)"), .put([1])) } }
+        }
+        let beside = try await costOfAPoll()
+        #expect(alone > .zero && beside == alone)
+    }
+
+    @Test func aCommitThatMayNeverFitIsNotReportedAsOverload() async throws {
+        let (world, shop) = try await World.make { $0.maxHeldBytes = 1_000 }
+        let (shares, commit) = (shop.shares, try await world.now)
+        let oversized = OversizedCommitError(timestamp: commit)
+        #expect(throws: oversized) { try shares.reserve(bytes: 2_000, forCommitAt: commit) }
+        let held = try shares.reserve(bytes: 900, forCommitAt: commit)
+        #expect(throws: oversized) { try shares.reserve(bytes: 900, forCommitAt: commit) }
+        expect(try await code { try shares.reserve(bytes: 400, forCommitAt: commit) } == .overloaded)
+        withExtendedLifetime(held) {}
+    }
+
     @Test func anIdleWatchersCursorAdvances() async throws {
         let (world, shop) = try await World.make()
         let other = try await shop.put("b")

@@ -29,9 +29,10 @@ struct EventBatch {
         // The records, and their encoding.
         var memory = [try view.shares.reserve(bytes: 2 * bytes)]
         var previous: [[KeyRecord?]]?
-        if request.returnsPrevious {
+        if request.returnsPrevious, let timestamp = first.first?.timestamp {
+            // A commit with large previous values is alone in its batch.
             previous = try await view.previousRecords(of: first) {
-                memory.append(try view.shares.reserve(bytes: 2 * $0))
+                memory.append(try view.shares.reserve(bytes: 2 * $0, forCommitAt: timestamp))
             }
         }
         (self.memory, allowsFragments, commitCount) = (memory, request.allowsFragments, previous?.count ?? first.count)

@@ -40,7 +40,7 @@ struct Watcher: Sendable {
         }
     }
 
-    /// Sends events until their history is gone, and then says so.
+    /// Sends events until their history is gone or a commit is too large, and then says so.
     ///
     /// - Parameter batchBytes: Commits share a message until it has this size.
     /// - Throws: `CancellationError`, or an error after which the client must watch again.
@@ -58,6 +58,8 @@ struct Watcher: Sendable {
                     lastSent = .now
                 }
             }
+        } catch let error as OversizedCommitError {
+            try await send([ending(compactedAt: error.timestamp.next)])
         } catch let error where EtcdError(error) == .compacted {
             let floor = try await retryingDuringOutage { try await view.compactRevision(after: sentThrough) }
             try await send([ending(compactedAt: floor)])

@@ -1,4 +1,4 @@
-internal import KVStore
+package import KVStore
 internal import Synchronization  // impure: locks only
 
 /// The pools of a node. The site uses none of them.
@@ -17,6 +17,11 @@ final class NodePools: Sendable {
         connections = SharedPool(maxShare: options.maxConnections)
         memory = SharedPool(maxShare: options.maxHeldBytes)
     }
+}
+
+/// A watch cannot get past a commit for lack of memory. Its client must list the keys again.
+package struct OversizedCommitError: Error, Hashable {
+    package let timestamp: Timestamp
 }
 
 /// One namespace's access to the pools of a node; see ``SharedPool``.
@@ -48,6 +53,19 @@ package final class NamespaceShares: Sendable {
             limit: "\(pools.memory.maxShare >> 20) MiB",
             "Read responses promptly, or send fewer large requests at once."
         )
+    }
+
+    /// Reserves memory for a watch's copy of a commit, whose size its client cannot choose.
+    ///
+    /// - Throws: ``OversizedCommitError`` instead of `overloaded` if it needs more than half of the largest share. The
+    ///   watch holds other memory too, so a retry might never succeed.
+    package func reserve(bytes: Int, forCommitAt timestamp: Timestamp) throws -> Share {
+        do {
+            return try reserve(bytes: bytes)
+        } catch {
+            guard bytes > pools.memory.maxShare / 2 else { throw error }
+            throw OversizedCommitError(timestamp: timestamp)
+        }
     }
 
     /// Waits until there is memory for a read of the store. Never nest it, or hold it while waiting for a client.

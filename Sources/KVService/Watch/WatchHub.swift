@@ -135,11 +135,10 @@ final class WatchHub: Sendable {
         after cursor: Timestamp,
         until deadline: MonotonicTime
     ) async throws(TransactionError) -> Changes {
-        // The leader tracks each distinct range that is read, so recent cursors share the namespace's.
-        let isRecent = cursor >= database.estimatedNow.retreated(by: Self.maxLag)
+        // A watch of no keys reads one, to have its cursor checked and advanced.
+        let source = range.isEmpty ? KeyRange(followed.lower, followed.lower + [0]) : range
         var cursor = cursor
         while true {
-            let source = isRecent || range.isEmpty ? followed : range
             let share = await shares.reserveRead(values: .max)
             defer { withExtendedLifetime(share) {} }
             // Few at a time, because the leader reads past versions on the loop that gifts need too.

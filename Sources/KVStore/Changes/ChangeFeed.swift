@@ -77,6 +77,10 @@ struct ChangeFeed {
 
     /// A range without requests is dropped after this many ticks.
     private static var idleTicks: Int { 6_000 }
+    /// Every write is compared with the followed ranges, and applications may poll any number of them. Beyond this
+    /// many, theirs are dropped after ``crowdedIdleTicks``.
+    private static var crowdedRanges: Int { 256 }
+    private static var crowdedIdleTicks: Int { 20 }
     private static var maxPasts: Int { 8 }
 
     /// True if no range has followers.
@@ -215,8 +219,10 @@ struct ChangeFeed {
         for index in followed.indices where !followed[index].pasts.isEmpty {
             followed[index].pasts.removeAll { $0.usedTick + Self.idleTicks <= tick }
         }
-        followed.removeAll { range in
-            range.watchers.isEmpty && range.scan == nil && range.usedTick + Self.idleTicks <= tick
+        let applicationIdleTicks = followed.count > Self.crowdedRanges ? Self.crowdedIdleTicks : Self.idleTicks
+        followed.removeAll { entry in
+            let idleTicks = entry.range.lower.first == KeySpace.namespaces ? applicationIdleTicks : Self.idleTicks
+            return entry.watchers.isEmpty && entry.scan == nil && entry.usedTick + idleTicks <= tick
         }
         return actions
     }

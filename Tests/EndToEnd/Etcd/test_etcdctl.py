@@ -95,6 +95,13 @@ def test_watch(etcdctl):
         wait_for(lambda: output().split() == "PUT key one DELETE key one key".split(), "the new event arrives")
 
 
+def test_a_watch_ends_as_compacted_if_the_previous_values_cannot_fit(etcdctl):
+    for number in range(105):
+        etcdctl("put", f"large/{number}", input="x" * 1_000_000)
+    revision = etcdctl.json("del", "--prefix", "large/")["header"]["revision"]
+    etcdctl("watch", "--prefix", "large/", "--prev-kv", f"--rev={revision}", code=None, words="has been compacted")
+
+
 def test_lease(etcdctl):
     # Kubernetes asks for this TTL.
     lease = etcdctl("lease", "grant", 3660)[1]

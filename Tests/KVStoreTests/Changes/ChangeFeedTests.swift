@@ -35,6 +35,18 @@ struct ChangeFeedTests {
         }
     }
 
+    @Test func manyPolledRangesOfApplicationsAreDroppedEarly() {
+        var feed = ChangeFeed()
+        let polled = (0..<300).map { [KeySpace.namespaces] + Array("\($0)".utf8) }.map { KeyRange($0, $0 + [0]) }
+        for range in [range] + polled {
+            _ = feed.handleRequest(1, in: range, after: 10, through: 20, safePoint: .zero, at: 0)
+            _ = feed.scanned(range, ChangeList(writes: [], through: .max), safePoint: .zero)
+        }
+        _ = feed.watch(2, polled[7], after: 20, until: 100)
+        _ = feed.tidy(at: 20)
+        #expect(Set(feed.ranges) == [range, polled[7]])
+    }
+
     @Test func followersAtDifferentCursorsKeepTheirScans() {
         var feed = ChangeFeed()
         for start: UInt64 in [10, 50] {
