@@ -22,8 +22,10 @@ package final class NamespaceService: Sendable {
         package var maxConnections = 6_000
         /// Likewise for the memory of bodies, responses and events.
         package var maxHeldBytes = ServiceLimits.heldBytes
-        /// Returns the number of requests that this node has served for the site.
-        package var siteRequests: @Sendable () -> UInt64 = { 0 }
+        /// Returns the number of requests that this node has served for the site: all, or those above a latency.
+        package var siteRequests: @Sendable (_ slowerThan: Duration?) -> UInt64 = { _ in 0 }
+        /// Returns whether a node has just reported that the site's requests queue.
+        package var isSiteLateElsewhere: @Sendable () async -> Bool = { false }
         /// Reports a failure of background work, which is retried.
         package var report: @Sendable (any Error) -> Void = { _ in }
 

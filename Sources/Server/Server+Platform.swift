@@ -63,7 +63,7 @@ extension Server {
             cluster: configuration.clusterID,
             holdsEffects: holdsEffects,
             requestMetrics: requests,
-            namespaces: namespaceOptions(requests, connections: connections)
+            namespaces: namespaceOptions(database, requests, connections: connections)
         )
         money.positions.setDeviceClock { Instant(milliseconds: UInt64(clamping: WallClock.now())) }
         money.positions.replicate()
@@ -89,7 +89,11 @@ extension Server {
         )
     }
 
-    private func namespaceOptions(_ requests: RequestMetrics, connections: Int) -> NamespaceService.Options {
+    private func namespaceOptions(
+        _ database: Database,
+        _ requests: RequestMetrics,
+        connections: Int
+    ) -> NamespaceService.Options {
         var options = NamespaceService.Options()
         options.cluster = configuration.clusterID
         options.retention = .seconds(configuration.retentionSeconds)
@@ -99,7 +103,8 @@ extension Server {
         let others = [
             "/v1/namespaces", "/v3", "/v1/kv", "/v1/cluster", "/v1/backup", "/livez", "/readyz", "/metrics", "unknown",
         ]
-        options.siteRequests = { requests.total(except: others) }
+        options.siteRequests = { requests.total(except: others, slowerThan: $0) }
+        options.isSiteLateElsewhere = { await OverloadNotice(database).isPosted(within: .seconds(1)) }
         options.report = { error in
             Logger(label: "gala").warning("Background work for a namespace failed.", metadata: ["error": "\(error)"])
         }

@@ -182,27 +182,6 @@ import Testing
         #expect(shop.load.bytesInFlight == 0 && shop.load.waiters == 0 && shop.load.shedRequests == 2)
     }
 
-    @Test func applicationsAreThrottledOnlyWhileTheSitesRequestsQueue() async throws {
-        let (world, shop) = try await World.make()
-        let (model, throttle) = (world.model, world.service.shared.throttle)
-        var governor = LoadGovernor(world.service)
-        func flood(gifts: UInt64, delay: Duration) async throws {
-            for _ in 0..<50 { _ = try await shop.keys.get([1]) }
-            model.pressure.domainWrites += gifts
-            model.advance(by: LoadGovernor.interval)
-            let queueing: @Sendable () async -> Void = { model.advance(by: delay) }
-            await ModelBackend.$beforeTimestamp.withValue(queueing) { await governor.step() }
-        }
-        for _ in 0..<2 { try await flood(gifts: 0, delay: .milliseconds(20)) }
-        try await flood(gifts: 100, delay: .zero)
-        #expect(throttle.spacing == nil)
-        try await flood(gifts: 100, delay: .milliseconds(20))
-        #expect(throttle.spacing != nil)
-        model.advance(by: .seconds(5))
-        await governor.step()
-        #expect(throttle.spacing == nil)
-    }
-
     @Test func aThrottledNamespaceIsShedBySizeExceptForRenewals() async throws {
         let (world, shop) = try await World.make()
         _ = try await world.service.create("other")

@@ -1,10 +1,6 @@
 internal import Synchronization  // impure: locks only
 
-/// Limits the rate of applications' requests while the site's requests queue.
-///
-/// The signal is the time to fetch a timestamp, which passes through the same task pool and loops as a gift. While the
-/// site is in use, each late probe halves the rate and each prompt one raises it a little. Without the site, applications
-/// have the whole node.
+/// Limits the rate of applications' requests, as the ``LoadGovernor`` directs.
 final class Throttle: Sendable {
     private struct State {
         /// The latency of the network, which is no sign of load.
@@ -16,7 +12,6 @@ final class Throttle: Sendable {
     /// The minimum rate of a namespace.
     static let minRate = 100.0
     private static let maxRate = 100_000.0
-    private static let toleratedDelay = Duration.milliseconds(2)
 
     private let state = Mutex(State())
     /// Zero without a limit.
@@ -28,15 +23,15 @@ final class Throttle: Sendable {
         return nanoseconds == 0 ? nil : .nanoseconds(nanoseconds)
     }
 
-    /// Returns whether the probe was late.
+    /// Takes the time to fetch a timestamp, and returns the part of it that was spent in queues.
     @discardableResult
-    func noteProbe(_ latency: Duration) -> Bool {
+    func noteProbe(_ latency: Duration) -> Duration {
         state.withLock { state in
             // It doubles within minutes, because the oracle may have moved to a more distant node.
             let fastest = min(state.fastestProbe.map { $0 * 1.001 } ?? latency, latency)
             state.fastestProbe = fastest
             // A timestamp takes one round trip on the node that issues them, and two on the others.
-            return latency > fastest * 2 + Self.toleratedDelay
+            return max(.zero, latency - fastest * 2)
         }
     }
 
