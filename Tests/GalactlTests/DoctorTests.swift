@@ -60,6 +60,21 @@ import Testing
         await #expect(throws: Failure.self) { try await doctor.run() }
     }
 
+    @Test func theTableHasOneLineForAllHealthyPartitions() {
+        let findings = [
+            Doctor.Finding(subject: "a", isGood: true, text: "partition-1-leader: node 1, term 2"),
+            Doctor.Finding(subject: "a", isGood: false, text: "partition-2-leader: none known"),
+            Doctor.Finding(subject: "partition 1", isGood: true, text: "node 1 leads it in term 2"),
+            Doctor.Finding(subject: "partition 2", isGood: true, text: "node 3 leads it in term 4"),
+            Doctor.Finding(subject: "set-up", isGood: true, text: "mail: works"),
+        ]
+        #expect(
+            Doctor.summarized(findings).map(\.text) == [
+                "partition-2-leader: none known", "1 of 2 have a leader that every checked node knows", "mail: works",
+            ]
+        )
+    }
+
     @Test func aNodeOfAnEarlierReleaseDoesNotFail() async throws {
         #expect(try await findings(diagnostics: Self.notFound) == ["warn node 2: its certificates"])
     }

@@ -103,7 +103,7 @@ struct Doctor: AsyncParsableCommand {
         case .json: try JSONOutput.write(findings)
         case .table:
             Console.write(
-                Table(["", "WHERE", "WHAT"], findings.map { [$0.mark, $0.subject, $0.text] }).text
+                Table(["", "WHERE", "WHAT"], Self.summarized(findings).map { [$0.mark, $0.subject, $0.text] }).text
             )
         }
         let bad = findings.filter { !$0.isGood || strict && $0.isWarning && !$0.isAdvice }
