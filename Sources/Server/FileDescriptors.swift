@@ -4,6 +4,8 @@ import Glibc
 enum FileDescriptors {
     /// Descriptors reserved for store files and peer connections.
     private static let reservedForNode = 1_024
+    /// The part of those for the log, peer connections and calls to other services.
+    private static let reservedBesideTables = 256
 
     /// Raises the soft limit to the hard limit and returns it.
     static func raiseLimit() -> Int {
@@ -18,5 +20,12 @@ enum FileDescriptors {
     /// Returns how many connections the limit allows, with headroom for those accepted only to be rejected.
     static func connections(of descriptors: Int) -> Int {
         descriptors > 2 * reservedForNode ? (descriptors - reservedForNode) / 11 * 10 : descriptors / 4
+    }
+
+    /// Returns how many tables the engine may keep open beside that many connections. It takes only half of the
+    /// descriptors beyond the reserve, because a request may open an outgoing connection too.
+    static func tables(of descriptors: Int, connections: Int) -> Int {
+        let unused = descriptors - connections * 11 / 10
+        return min(unused, reservedForNode) - reservedBesideTables + max(0, unused - reservedForNode) / 2
     }
 }

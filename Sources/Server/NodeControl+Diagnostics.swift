@@ -13,7 +13,9 @@ extension RestoreInspector: NodeDiagnostics {
 
 extension NodeControl: NodeDiagnostics {
     func diagnostics() async -> [SetupCheck] {
-        CertificateChecks(configuration: configuration, now: Date()).all + [SystemTimeZones.check, tableCheck]
+        CertificateChecks(configuration: configuration, now: Date()).all + [
+            SystemTimeZones.check, tableCheck, node.metrics.stalls.check,
+        ]
             + (await connectionChecks()) + (await diskChecks()) + recipientChecks
     }
 

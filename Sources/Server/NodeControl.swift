@@ -253,6 +253,7 @@ extension ClusterOperationError {
 extension NodeControl {
     func metrics() async -> [MetricFamily] {
         let metrics = node.metrics
+        let reads = RocksEngine.readCounts
         let loopMetrics = await node.look(within: Self.statusTimeout) { LoopMetrics($0) }
         func counter(_ name: String, _ help: String, _ value: Int) -> MetricFamily {
             MetricFamily("gala_\(name)_total", .counter, help: help, value: Double(value))
@@ -279,6 +280,7 @@ extension NodeControl {
                 metrics.connectionsRefused
             ),
             counter("loop_rounds", "Store loop iterations that did work.", metrics.loopRounds),
+            counter("raft_elections", "Elections won by this node, including leadership transfers.", metrics.elections),
             counter("node_flushes", "Flushes of batched messages to the network.", metrics.flushes),
             counter("log_bytes_written", "Bytes written to the log.", metrics.logBytesWritten),
             syncs(metrics.logSyncs),
@@ -286,6 +288,18 @@ extension NodeControl {
             counter("engine_lookups", "Single keys looked up in the engine.", metrics.rowsLookedUp),
             counter("engine_misses", "Engine lookups that found no key.", metrics.rowsMissed),
             counter("engine_iterators", "Iterators opened over the engine.", metrics.iterators),
+            counter(
+                "engine_cache_hits",
+                "Lookups in tables that the block cache or the page cache served.",
+                reads.cacheHits
+            ),
+            counter("engine_cache_misses", "Lookups in tables that needed the disk.", reads.cacheMisses),
+            counter("engine_disk_reads", "Reads of tables from the disk, including compactions.", reads.diskReads),
+            counter(
+                "loop_disk_reads",
+                "Reads of tables from the disk for which the store loop waited.",
+                reads.loopDiskReads
+            ),
             counter("engine_scrubbed_bytes", "Bytes of tables read back to find damage.", metrics.scrubbedBytes),
             counter("engine_scrubs", "Passes that have checked every table for damage.", metrics.scrubs),
             MetricFamily(
@@ -294,7 +308,8 @@ extension NodeControl {
                 help: "Damaged tables found by the current or last pass.",
                 value: Double(metrics.damagedTables)
             ),
-        ] + [certificates] + (loopMetrics.map { Self.families($0) } ?? [])
+            certificates,
+        ] + metrics.stalls.metrics + (loopMetrics.map { Self.families($0) } ?? [])
     }
 
     /// Metrics that must be read on the store loop. Omitted while the loop is too busy, because a counter that drops to
@@ -306,10 +321,12 @@ extension NodeControl {
         let underreplicated: Int
         let disk: [MetricFamily]
         let collectionBacklog: Int
+        let waitingReads: Int
         let clocks: [MetricFamily]
 
         init(_ loop: StoreLoop) {
             collectionBacklog = loop.collectionBacklog
+            waitingReads = loop.store.readPool?.waitingCount ?? 0
             clocks = loop.clockReport.map { MetricFamily.ofClocks($0, at: loop.node) } ?? []
             transactions = loop.transactionCounts
             entries = loop.store.appliedEntries
@@ -344,6 +361,12 @@ extension NodeControl {
                 .gauge,
                 help: "Old versions written since the last complete collection pass began, where this node leads.",
                 value: Double(loopMetrics.collectionBacklog)
+            ),
+            MetricFamily(
+                "gala_engine_waiting_reads",
+                .gauge,
+                help: "Reads that wait for a reader thread.",
+                value: Double(loopMetrics.waitingReads)
             ),
         ] + loopMetrics.disk + loopMetrics.clocks + MetricFamily.ofTransactions(loopMetrics.transactions)
     }

@@ -57,6 +57,8 @@ struct Serve: AsyncParsableCommand {
     var httpTrustedProxies: String?
     @Option(help: ArgumentHelp("The data directory.", valueName: "directory"))
     var dataDirectory: String?
+    @Option(help: ArgumentHelp("The node's memory, such as 4GiB. By default, all that it may use.", valueName: "size"))
+    var memory: String?
     @Option(help: ArgumentHelp("The initial partition count of a new cluster.", valueName: "number"))
     var storePartitions: String?
     @Option(help: ArgumentHelp("How long old versions stay readable.", valueName: "seconds"))
@@ -228,7 +230,7 @@ struct Serve: AsyncParsableCommand {
             .httpConnections: httpConnections, .httpUserRequestsPerSecond: httpUserRequestsPerSecond,
             .httpSignUpsPerMinute: httpSignUpsPerMinute, .httpTrustedProxies: httpTrustedProxies,
             .storeMaxClockStepSeconds: storeMaxClockStepSeconds,
-            .dataDirectory: dataDirectory, .nodeZone: nodeZone, .nodeJoin: nodeJoin,
+            .dataDirectory: dataDirectory, .nodeZone: nodeZone, .nodeJoin: nodeJoin, .memory: memory,
             .placementBytesPerSecond: placementBytesPerSecond,
             .placementMaxPartitions: placementMaxPartitions, .placementSplitBytes: placementSplitBytes,
             .placementSplitRequestsPerSecond: placementSplitRequestsPerSecond,

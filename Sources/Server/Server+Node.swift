@@ -10,11 +10,12 @@ extension Server {
     /// Opens the store and connects to the peers.
     ///
     /// - Throws: ``StartFailure``, in which case nothing is left running.
-    func openNode(_ logger: Logger) async throws -> NodeParts {
+    func openNode(_ logger: Logger, tableDescriptors: Int) async throws -> NodeParts {
         let node: Node
         do {
             var options = try configuration.node
             options.loop.membership?.isCopy = holdsEffects
+            options.sizeEngine(for: resources(tableDescriptors: tableDescriptors, logger))
             node = try await Node.start(options, logger: logger)
         } catch let error as NodeStartFailure where error.isDiskFull {
             let text = "the disk of \(configuration.dataDirectory) is full: free some space, and start again"
@@ -42,6 +43,20 @@ extension Server {
                 }
             }
         )
+    }
+
+    private func resources(tableDescriptors: Int, _ logger: Logger) -> NodeResources {
+        let resources = NodeResources(memoryBytes: configuration.memoryBytes, tableDescriptors: tableDescriptors)
+        logger.notice(
+            "the engine's limits are set",
+            metadata: [
+                "memory": "\(resources.memoryBytes >> 20) MiB",
+                "cache": "\(resources.blockCacheBytes >> 20) MiB",
+                "compactionThreads": "\(resources.compactionThreads)",
+                "openTables": "\(resources.openTables)",
+            ]
+        )
+        return resources
     }
 
     /// Creates the initial meta partition replica if bootstrapping; otherwise requires existing replicas. All other

@@ -50,7 +50,8 @@ struct Server {
                 metadata: ["openFiles": "\(descriptors)", "connections": "\(connections)"]
             )
         }
-        let parts = try await openNode(logger)
+        let tables = FileDescriptors.tables(of: descriptors, connections: connections)
+        let parts = try await openNode(logger, tableDescriptors: tables)
         let outside = OutboundParts(configuration.outgoing, files.secrets, parts.database)
         let cards = configuration.gateway.map {
             CardParts($0, files.gatewaySecrets, proxy: configuration.outgoing.proxy)

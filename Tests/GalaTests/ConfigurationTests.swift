@@ -46,6 +46,24 @@ import Testing
         #expect((dynamic + StartupSettings.groups.flatMap(\.names)).sorted() == SettingName.allNames.sorted())
     }
 
+    @Test func memoryIsASizeOfAtLeastOneGibibyte() throws {
+        expect(try read().memoryBytes == nil)
+        for text in ["2GiB", "2048MiB", "2147483648"] {
+            expect(try read(Self.file, ["GALA_MEMORY": text]).memoryBytes == 2 << 30)
+        }
+        expect(try read(#"{"memory": "3GiB", "# + String(Self.file.dropFirst())).memoryBytes == 3 << 30)
+        for text in ["", "4", "1023MiB", "4GB", "1.5GiB", "-2GiB", "9999999999999GiB"] {
+            #expect(violations(Self.file, [:], ["memory": text]).map { $0.hasPrefix("--memory: must") } == [true])
+        }
+    }
+
+    @Test(arguments: [1_024, 2_049, 4_096, 65_536]) func tablesAndConnectionsFitTheOpenFileLimit(limit: Int) {
+        let connections = min(10_000, FileDescriptors.connections(of: limit))
+        let tables = FileDescriptors.tables(of: limit, connections: connections)
+        let spare = limit - tables - connections * 11 / 10
+        #expect(tables >= 256 && spare >= 256)
+    }
+
     @Test func theEtcdGatewayIsOffByDefaultAndHasNoLoginOnlyOnLoopback() throws {
         expect(try read().etcd == nil)
         let open = ["etcd.listen": "[::1]:2379", "etcd.namespace": "a"]

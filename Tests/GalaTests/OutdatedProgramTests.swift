@@ -35,7 +35,10 @@ import Testing
                 holdsEffects: false
             )
             do {
-                _ = try await server.openNode(Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+                _ = try await server.openNode(
+                    Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
+                    tableDescriptors: 64
+                )
                 Issue.record("the node has opened data of level \(newer)")
             } catch let failure as GalaServer.StartFailure {
                 #expect(failure.code == 2)

@@ -20,6 +20,8 @@ x-node: &node
     - /bin/bash
     - -euc
     - |
+      # The nodes share one machine.
+      export GALA_MEMORY=$${GALA_MEMORY:-1GiB}
       flags=
       if [ -e /var/lib/gala/first-start ]; then
           flags=$$(sed s/^FIRST_START=// /etc/gala/first-start)

@@ -24,7 +24,7 @@ has_site() { [ "${SITE:-1}" != 0 ] && [ "${GALA_SITE_ENABLED:-}" != false ]; }
 has_etcd() { [ "${ETCD:-0}" != 0 ]; }
 etcd() { echo "127.0.0.1:$((2377 + 2 * $1))"; }
 command_line() {
-    local line="$bin/gala --config cluster/local/node$1.json"
+    local line="$bin/gala --config cluster/local/node$1.json --memory ${GALA_MEMORY:-1GiB}"
     has_site || line+=' --site-enabled false'
     if has_etcd; then
         line+=" --etcd-listen $(etcd "$1") --etcd-namespace etcd"

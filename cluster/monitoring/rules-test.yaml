@@ -15,6 +15,7 @@ tests:
       - {series: 'gala_partitions_underreplicated{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_replicas_damaged{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_engine_damaged_tables{job="gala", instance="a"}', values: '0x300'}
+      - {series: 'gala_node_stalling{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_disk_full{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_disk_level{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_disk_free_bytes{job="gala", instance="a"}', values: '8589934592x300'}
@@ -52,6 +53,7 @@ tests:
       - {eval_time: 2h, alertname: GalaClockUnconfirmed}
       - {eval_time: 2h, alertname: GalaClockSkew}
       - {eval_time: 2h, alertname: GalaSlowDisk}
+      - {eval_time: 2h, alertname: GalaNodeStalling}
       - {eval_time: 2h, alertname: GalaJobsGivenUp}
       - {eval_time: 2h, alertname: GalaJobsWait}
       - {eval_time: 2h, alertname: GalaPaymentsWait}
@@ -76,6 +78,7 @@ tests:
       - {series: 'gala_partitions_underreplicated{job="gala", instance="a"}', values: '5x300'}
       - {series: 'gala_replicas_damaged{job="gala", instance="a"}', values: '1x300'}
       - {series: 'gala_engine_damaged_tables{job="gala", instance="a"}', values: '1x300'}
+      - {series: 'gala_node_stalling{job="gala", instance="a"}', values: '1x300'}
       - {series: 'gala_disk_full{job="gala", instance="a"}', values: '1x300'}
       - {series: 'gala_disk_level{job="gala", instance="a"}', values: '2x300'}
       - {series: 'gala_disk_free_bytes{job="gala", instance="a"}', values: '471859200x300'}
@@ -159,6 +162,11 @@ tests:
         exp_alerts:
           - exp_labels: {job: gala, instance: a, severity: warning}
             exp_annotations: {summary: The clock of a differs from cluster time by 2m 0s}
+      - eval_time: 2h
+        alertname: GalaNodeStalling
+        exp_alerts:
+          - exp_labels: {job: gala, instance: a, severity: warning}
+            exp_annotations: {summary: a cannot keep up with its load}
       - eval_time: 2h
         alertname: GalaSlowDisk
         exp_alerts:

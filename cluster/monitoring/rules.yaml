@@ -91,6 +91,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The p99 log sync latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}"
+      - alert: GalaNodeStalling
+        expr: gala_node_stalling > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot keep up with its load"
       - alert: GalaJobsGivenUp
         expr: sum by (job) (gala_jobs_dead) > 0
         for: 5m

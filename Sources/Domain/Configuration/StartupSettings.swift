@@ -13,7 +13,7 @@ package enum StartupSettings {
             names: [
                 "cluster.id", "cluster.peers", "node.id", "node.listen", "data.directory", "store.partitions",
                 "store.retentionSeconds", "store.maxClockStepSeconds", "http.listen", "http.connections", "node.zone",
-                "node.join",
+                "node.join", "memory",
                 "placement.bytesPerSecond", "placement.deadSeconds", "placement.maxPartitions", "placement.splitBytes",
                 "placement.splitRequestsPerSecond", "placement.mergeSeconds",
             ],

@@ -18,6 +18,13 @@ extension StoreLoop {
         write(new, replacing: old) { reply($0 == .decided(.applied)) }
     }
 
+    /// Replies whether the replicas are complete according to the cluster's current topology. The one in this node's
+    /// files may be from before they were retired.
+    package func confirmCompleteReplicas(reply: @escaping (Bool) -> Void) {
+        guard hasCompleteReplicas else { return reply(false) }
+        confirmTopology { [unowned self] isConfirmed in reply(isConfirmed && hasCompleteReplicas) }
+    }
+
     /// The leader will read all its rows for the new replica, so it must not be a node that drains because of damage.
     private func canRebuildReplica(in group: GroupRecord) -> Bool {
         guard let leader = leader(of: group.partition), leader != node, state(of: leader)?.mayLead == true else {

@@ -48,7 +48,9 @@ public final class Store {
     /// The same engine, if its writes can block.
     let bufferingEngine: (any BufferingEngine)?
     /// Nil unless a loop drives the store. All reads are then made on the caller's thread.
-    var readPool: ReadPool? { didSet { cacheOnly = CacheOnlyScope(engine as? any CachingEngine) } }
+    package internal(set) var readPool: ReadPool? {
+        didSet { cacheOnly = CacheOnlyScope(engine as? any CachingEngine) }
+    }
     private(set) var cacheOnly = CacheOnlyScope.unrestricted
     /// Shared by all replicas.
     let versions: VersionCache

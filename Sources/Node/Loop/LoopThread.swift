@@ -181,10 +181,20 @@ public final class LoopThread: LoopExecutor, ConcurrentReadExecutor, Sendable {
         inbox.withLock { swap(&local.arrived, &$0.actions) }
         counters.loopRounds.add(1)
         counters.loopActions.add(local.arrived.count + local.deferred.count)
-        local.run(at: monotonicNanoseconds())
+        let start = monotonicNanoseconds()
+        // An overdue timer reveals a pause between rounds: in a connection's handler, or without a processor.
+        let pauseStart = min(start, local.nextDeadline ?? start)
+        local.run(at: start)
         local.isInRound = false
         local.runAfterRoundActions()
+        notePause(since: pauseStart)
         scheduleNextRound()
+    }
+
+    /// Ignores pauses below a millisecond, so that most rounds take no lock for it.
+    private func notePause(since start: UInt64) {
+        let end = monotonicNanoseconds()
+        if end - start >= 1_000_000 { counters.stalls.withLock { $0.notePause(from: start, to: end) } }
     }
 
     /// Schedules another round if there is work, and otherwise sleeps.

@@ -1,3 +1,4 @@
+internal import Raft
 internal import Synchronization
 
 /// A node's metric counters. Thread-safe.
@@ -25,8 +26,18 @@ final class NodeCounters: Sendable {
     let scrubbedBytes = Counter()
     let scrubs = Counter()
     let damagedTables = Monitor(0)
+    let elections = Counter()
+    let stalls = Monitor(StallHistory())
 
     init() {}
+
+    func count(_ notice: Notice) {
+        switch notice {
+        case .becameLeader: elections.add(1)
+        case .steppedDown(_, .quorumLost): stalls.withLock { $0.noteLostQuorum(at: monotonicNanoseconds()) }
+        default: break
+        }
+    }
 
     var snapshot: NodeMetrics {
         NodeMetrics(
@@ -52,7 +63,9 @@ final class NodeCounters: Sendable {
             iterators: iterators.value,
             scrubbedBytes: scrubbedBytes.value,
             scrubs: scrubs.value,
-            damagedTables: damagedTables.withLock { $0 }
+            damagedTables: damagedTables.withLock { $0 },
+            elections: elections.value,
+            stalls: stalls.withLock { $0.report(at: monotonicNanoseconds()) }
         )
     }
 }

@@ -46,6 +46,9 @@ public struct NodeMetrics: Sendable, Hashable {
     package let scrubs: Int
     /// Damaged tables that the scrubber's current or last pass has found.
     package let damagedTables: Int
+    /// Elections that the node's replicas have won, including transfers of leadership.
+    package let elections: Int
+    package let stalls: StallReport
 }
 
 /// A histogram of durations.

@@ -246,13 +246,9 @@ public final class Node: Sendable {
                 environment: environment,
                 options: configuration.loop,
                 view: view
-            ) { [logger] notice in
-                let isRoutine = notice.notice == .quiesced || notice.notice == .woke
-                logger.log(
-                    level: isRoutine ? .debug : .info,
-                    "\(notice.notice)",
-                    metadata: ["partition": "\(notice.partition)"]
-                )
+            ) { [logger, counters] notice in
+                counters.count(notice.notice)
+                logger.log(notice)
             } onFailure: { [logger, holder, quarantine] error in
                 let isRepairable =
                     if case .log(.damaged) = error {
@@ -289,7 +285,20 @@ public final class Node: Sendable {
             holder.attach(loop, scrubber: startScrubber(for: loop))
             if loop.topology != nil || !loop.goneNodes.isEmpty { take(.topologyChanged, terminate: terminate) }
             logRecovery(loop, took: .nanoseconds(Int64(monotonicNanoseconds() - start)))
+            if quarantine.exists { endQuarantineOnceRebuilt() }
+            // Recovery runs on the loop, but is no stall.
+            counters.stalls.withLock { $0 = StallHistory(start: monotonicNanoseconds()) }
             return (loop.incarnation, loop.refusal)
+        }
+
+        private func endQuarantineOnceRebuilt() {
+            thread.enqueue(after: .milliseconds(250)) {
+                holder.loop?.confirmCompleteReplicas { isRebuilt in
+                    guard isRebuilt else { return endQuarantineOnceRebuilt() }
+                    logger.notice("the damaged data has been rebuilt, and its files are deleted")
+                    NamedThread.detached("quarantine") { [quarantine] in quarantine.end() }
+                }
+            }
         }
 
         /// Returns nil for custom storage, which has no tables.
@@ -309,10 +318,6 @@ public final class Node: Sendable {
                     (peer, loop.topology?.node(peer).flatMap { NodeAddress($0.location.address) })
                 }
                 transport.setPeers(Dictionary(uniqueKeysWithValues: addresses))
-                if quarantine.exists, loop.hasCompleteReplicas {
-                    logger.notice("the damaged data has been rebuilt, and its files are deleted")
-                    NamedThread.detached("quarantine") { [quarantine] in quarantine.end() }
-                }
             case .outvoted(let partition):
                 logger.error(
                     "a replica's data differs from the majority's, and is rebuilt; check this machine's memory and disk",

@@ -63,6 +63,7 @@ extension Configuration {
             hasSite: check.flag(.siteEnabled, or: true)
         )
         etcd = check.etcd(of: self)
+        memoryBytes = check.memoryBytes()
         if !check.violations.isEmpty { throw InvalidConfiguration(check.violations) }
     }
 }

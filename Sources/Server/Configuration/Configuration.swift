@@ -91,4 +91,6 @@ struct Configuration: Equatable {
     var hasSite = true
     /// Nil unless the node serves etcd's clients.
     var etcd: GatewayOptions?
+    /// Nil for the limit of the cgroup, or else the memory of the machine.
+    var memoryBytes: Int?
 }

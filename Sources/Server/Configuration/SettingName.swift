@@ -22,6 +22,7 @@ enum SettingName: String, CaseIterable {
     case etcdURLs = "etcd.urls"
     case etcdClientAuthority = "etcd.clientAuthority"
     case dataDirectory = "data.directory"
+    case memory
     case storePartitions = "store.partitions"
     case storeRetentionSeconds = "store.retentionSeconds"
     case storeMaxClockStepSeconds = "store.maxClockStepSeconds"

@@ -39,6 +39,7 @@ package enum CheckCatalog {
             includesWarnings: true
         ),
         Rule("disk-space", "A disk is running out of space", .node, includesWarnings: true),
+        Rule("stalls", "A node cannot keep up", .node, includesWarnings: true),
         Rule("tables", "A disk is damaged", .node),
         Rule(
             name: "readiness",

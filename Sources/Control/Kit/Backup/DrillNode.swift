@@ -22,7 +22,7 @@ final class DrillNode {
         do {
             credentials = try Self.configure(folder)
             process = try Self.spawn(
-                [Self.program, "--config", folder + "/node.json", "--bootstrap", "--restore"],
+                [Self.program, "--config", folder + "/node.json", "--bootstrap", "--restore", "--memory", "1GiB"],
                 folder
             )
         } catch {

@@ -70,13 +70,13 @@ extension RocksOptions {
         rocksdb_options_set_block_based_table_factory(options, table.pointer)
     }
 
-    /// Returns a cache with two shards. A block larger than a shard is never cached, and RocksDB's default 64 shards
-    /// are too small for the unpartitioned filters that the first release wrote for large files. Few threads read, so
-    /// shard contention is low.
+    /// Returns a cache with 2 to 64 shards, of at least 64 MiB if it is large enough. A block larger than a shard is
+    /// never cached, and the first release wrote unpartitioned filters for large files.
     private func makeCache() -> RocksHandle {
         let options = RocksHandle(rocksdb_lru_cache_options_create(), destroy: rocksdb_lru_cache_options_destroy)
         rocksdb_lru_cache_options_set_capacity(options.pointer, blockCacheBytes)
-        rocksdb_lru_cache_options_set_num_shard_bits(options.pointer, 1)
+        let shardBits = (1...6).last { blockCacheBytes >> $0 >= 64 << 20 } ?? 1
+        rocksdb_lru_cache_options_set_num_shard_bits(options.pointer, Int32(shardBits))
         return RocksHandle(rocksdb_cache_create_lru_opts(options.pointer), destroy: rocksdb_cache_destroy)
     }
 
