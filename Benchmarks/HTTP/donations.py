@@ -66,6 +66,7 @@ class GivingGala(peers.Gala):
         self.allocations = allocations
         self.reads = reads
         self.retention = retention
+        self.memory = None
         self.label = "gala"
         self.runs = 0
         self.answered = 0
@@ -74,6 +75,8 @@ class GivingGala(peers.Gala):
         configuration = super().configuration(node, security)
         if self.partition_count:
             configuration["store"] = {"partitions": self.partition_count}
+        if self.memory:
+            configuration["memory"] = self.memory
         if self.retention:
             configuration.setdefault("store", {})["retentionSeconds"] = self.retention
         configuration["security"]["tokenSeconds"] = 86_400

@@ -117,6 +117,8 @@ def main() -> None:
 
     harness: Any = donations
     gala = harness.GivingGala(options.binaries, options.donors, options.events, retention=options.retention)
+    # A larger cache would still be filling at the end.
+    gala.memory = "1GiB"
     print(harness.peers.describe_machine())
     gala.start()
     try:

@@ -322,11 +322,13 @@ extension NodeControl {
         let disk: [MetricFamily]
         let collectionBacklog: Int
         let waitingReads: Int
+        let compactionBacklogBytes: Int
         let clocks: [MetricFamily]
 
         init(_ loop: StoreLoop) {
             collectionBacklog = loop.collectionBacklog
             waitingReads = loop.store.readPool?.waitingCount ?? 0
+            compactionBacklogBytes = loop.rocksEngine?.compactionBacklogBytes ?? 0
             clocks = loop.clockReport.map { MetricFamily.ofClocks($0, at: loop.node) } ?? []
             transactions = loop.transactionCounts
             entries = loop.store.appliedEntries
@@ -367,6 +369,12 @@ extension NodeControl {
                 .gauge,
                 help: "Reads that wait for a reader thread.",
                 value: Double(loopMetrics.waitingReads)
+            ),
+            MetricFamily(
+                "gala_engine_compaction_backlog_bytes",
+                .gauge,
+                help: "Estimated bytes that compactions have yet to rewrite.",
+                value: Double(loopMetrics.compactionBacklogBytes)
             ),
         ] + loopMetrics.disk + loopMetrics.clocks + MetricFamily.ofTransactions(loopMetrics.transactions)
     }

@@ -12,6 +12,8 @@ name: gala
 x-node: &node
   image: ${IMAGE:-gala}
   env_file: [{path: settings.env, required: false}]
+  # The nodes share one machine. Set NODE_MEMORY in .env to give each more.
+  environment: {GALA_MEMORY: "${NODE_MEMORY:-1GiB}"}
   restart: unless-stopped
   depends_on:
     setup: {condition: service_completed_successfully}
@@ -20,8 +22,6 @@ x-node: &node
     - /bin/bash
     - -euc
     - |
-      # The nodes share one machine.
-      export GALA_MEMORY=$${GALA_MEMORY:-1GiB}
       flags=
       if [ -e /var/lib/gala/first-start ]; then
           flags=$$(sed s/^FIRST_START=// /etc/gala/first-start)

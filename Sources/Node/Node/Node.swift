@@ -288,7 +288,15 @@ public final class Node: Sendable {
             if quarantine.exists { endQuarantineOnceRebuilt() }
             // Recovery runs on the loop, but is no stall.
             counters.stalls.withLock { $0 = StallHistory(start: monotonicNanoseconds()) }
+            sampleWriteStalls()
             return (loop.incarnation, loop.refusal)
+        }
+
+        private func sampleWriteStalls() {
+            guard let loop = holder.loop else { return }
+            let total = configuration.loop.tick * loop.store.writeStallTicks
+            counters.stalls.withLock { $0.noteWriteStalls(total: total, at: monotonicNanoseconds()) }
+            thread.enqueue(after: .seconds(2)) { sampleWriteStalls() }
         }
 
         private func endQuarantineOnceRebuilt() {
@@ -303,7 +311,7 @@ public final class Node: Sendable {
 
         /// Returns nil for custom storage, which has no tables.
         private func startScrubber(for loop: StoreLoop) -> Scrubber? {
-            guard let engine = (loop.engine as? MeteredEngine)?.base as? RocksEngine else { return nil }
+            guard let engine = loop.rocksEngine else { return nil }
             let responder = ScrubResponder(loop, on: thread, quarantine: quarantine, logger: logger)
             return Scrubber(engine, pace: Scrubber.Pace(), counters: counters) { [thread] event in
                 thread.enqueue { responder.handle(event) }

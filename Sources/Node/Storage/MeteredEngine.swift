@@ -1,4 +1,4 @@
-internal import KVStore
+package import KVStore
 
 /// Wraps an engine to count writes and lookups. Reads through snapshots are not counted.
 final class MeteredEngine: CachingEngine, SkipLimitingReader {
@@ -73,4 +73,9 @@ extension MeteredEngine: BufferingEngine {
     func ingestDisjoint(_ file: any SortedFile) throws(EngineError) {
         if let buffering { try buffering.ingestDisjoint(file) } else { try base.ingest(file) }
     }
+}
+
+extension StoreLoop {
+    /// Nil on custom storage.
+    package var rocksEngine: RocksEngine? { (engine as? MeteredEngine)?.base as? RocksEngine }
 }
