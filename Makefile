@@ -224,8 +224,8 @@ crash: packages # test crash recovery with killed processes and simulated power 
 	$(SWIFT_RELEASE) build --product crash-trial
 	Tests/EndToEnd/CrashTrial/run.sh $(OPTIONS)
 
-chaos: chaos-programs ## inject faults into real nodes: TIME=60 SEED=7
-	.build/release/chaos run --seconds $(TIME) $(if $(SEED),--seed $(SEED))
+chaos: chaos-programs ## inject faults into real nodes: TIME=60 SEED=7 COLD=1
+	.build/release/chaos run --seconds $(TIME) $(if $(SEED),--seed $(SEED)) $(if $(COLD),--cold-rows)
 
 chaos-all: chaos # also run the donation, rolling-restart, snapshot and malformed-input scenarios
 	.build/release/chaos gifts

@@ -202,6 +202,10 @@ struct Serve: AsyncParsableCommand {
     )
     var restore = false
 
+    /// For `chaos run --cold-rows`.
+    @Flag(help: .private)
+    var tinyCaches = false
+
     func run() async throws {
         let environment = ProcessInfo.processInfo.environment
         var file: [UInt8]?
@@ -219,6 +223,7 @@ struct Serve: AsyncParsableCommand {
         }
         var server = Server(configuration: configuration, isBootstrapping: bootstrap, holdsEffects: holdEffects)
         server.expectsRestore = restore
+        server.hasTinyCaches = tinyCaches
         try await server.run()
     }
 

@@ -16,6 +16,7 @@ extension Server {
             var options = try configuration.node
             options.loop.membership?.isCopy = holdsEffects
             options.sizeEngine(for: resources(tableDescriptors: tableDescriptors, logger))
+            if hasTinyCaches { options.useTinyCaches() }
             node = try await Node.start(options, logger: logger)
         } catch let error as NodeStartFailure where error.isDiskFull {
             let text = "the disk of \(configuration.dataDirectory) is full: free some space, and start again"

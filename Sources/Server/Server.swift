@@ -34,6 +34,8 @@ struct Server {
 
     /// Whether a new cluster waits for `galactl backup restore`.
     var expectsRestore = false
+    /// Only for tests; see `NodeConfiguration.useTinyCaches()`.
+    var hasTinyCaches = false
 
     func run() async throws {
         let level = SharedLogLevel(configuration.logLevel)

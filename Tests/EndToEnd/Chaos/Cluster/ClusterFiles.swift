@@ -13,6 +13,8 @@ struct ClusterFiles {
     let isolation: Enclosure.Isolation
     /// The administrator's token.
     let token: String
+    /// nil unless the nodes run with cold rows.
+    var coldDisk: ColdDisk?
 
     /// The executables under test.
     struct Binaries {
@@ -141,15 +143,15 @@ struct ClusterFiles {
 enum FakeClock {
     private static let libraries = ["/usr/lib/x86_64-linux-gnu", "/usr/lib/aarch64-linux-gnu", "/usr/lib"]
 
-    private static let library = libraries.map { $0 + "/faketime/libfaketimeMT.so.1" }.first { Files.exists($0) }
+    static let library = libraries.map { $0 + "/faketime/libfaketimeMT.so.1" }.first { Files.exists($0) }
 
     static var isAvailable: Bool { library != nil && Files.program("faketime") != nil }
 
-    /// Variables that give a process a clock which ``set(_:by:)`` can turn.
+    /// Variables that give a process that preloads ``library`` a clock which ``set(_:by:)`` can turn.
     static func environment(_ file: String) -> [String] {
-        guard let library, isAvailable else { return [] }
+        guard isAvailable else { return [] }
         return [
-            "LD_PRELOAD=\(library)", "FAKETIME_TIMESTAMP_FILE=\(file)", "FAKETIME_CACHE_DURATION=1",
+            "FAKETIME_TIMESTAMP_FILE=\(file)", "FAKETIME_CACHE_DURATION=1",
             "FAKETIME_DONT_FAKE_MONOTONIC=1",
         ]
     }

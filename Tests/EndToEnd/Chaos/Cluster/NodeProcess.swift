@@ -45,10 +45,18 @@ actor NodeProcess {
             arguments = ["env"] + arguments
         }
         var environment: [String] = []
-        if hasFakeClock {
+        var libraries: [String] = []
+        if hasFakeClock, let library = FakeClock.library {
             if !Files.exists(clockFile) { try FakeClock.set(clockFile, bySeconds: 0) }
             environment = FakeClock.environment(clockFile)
+            libraries.append(library)
         }
+        if let disk = files.coldDisk {
+            arguments.append("--tiny-caches")
+            environment += disk.environment
+            libraries.append(disk.library)
+        }
+        if !libraries.isEmpty { environment.append("LD_PRELOAD=" + libraries.joined(separator: ":")) }
         logOffsetBytes = Files.size(of: files.logFile(of: node))
         let started = try Program.start(arguments, output: .file(files.logFile(of: node)), environment: environment)
         id = started

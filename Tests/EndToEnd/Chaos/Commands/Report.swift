@@ -8,6 +8,8 @@ struct Report {
     /// A run with fewer committed transfers, or fewer audits, is void.
     private static let fewestTransfers = 50
     private static let fewestAudits = 5
+    /// With cold rows, so is a run with fewer random reads from disk.
+    private static let fewestColdReads = 1_000
 
     init(_ trial: Trial, _ kinds: [FaultKind], _ healing: Trial.Healing, fewestOperations: Int) async {
         let history = trial.ledger.history
@@ -46,6 +48,12 @@ struct Report {
         )
         lines.append("operations   \(known) answered, \(history.unknownCount) with an unknown outcome")
         lines.append("keys         \(verdict.keyCount)")
+        if let reads = trial.cluster.files.coldDisk?.delayedReads {
+            lines.append(
+                "cold reads   \(reads.random) random, \(reads.sequential) sequential; \(reads.onLoop) on a loop"
+            )
+            if reads.random < Self.fewestColdReads { voids.append("only \(reads.random) random reads were cold") }
+        }
         lines.append(
             "outcomes     " + trial.ledger.outcomes.map { "\($0.name): \($0.count)" }.joined(separator: ", ")
         )

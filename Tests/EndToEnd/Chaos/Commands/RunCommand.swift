@@ -19,6 +19,8 @@ struct RunCommand: AsyncParsableCommand {
     var rate = 600
     @Option(help: ArgumentHelp("File to write the history to.", valueName: "file"))
     var history: String?
+    @Flag(help: "Give the nodes tiny caches and slow disks, so that they read rows from tables.")
+    var coldRows = false
 
     /// A run that has seen fewer is void.
     private static let fewestOperations = 1_000
@@ -38,7 +40,10 @@ struct RunCommand: AsyncParsableCommand {
             say("seed \(stage.seed)")
             let hasFakeClock = FakeClock.isAvailable
             if !hasFakeClock { say("libfaketime is not installed: clocks are left alone") }
-            let cluster = try await stage.cluster(nodeCount: nodes, hasFakeClock: hasFakeClock)
+            let coldDisk = coldRows ? try ColdDisk(directory: stage.directory) : nil
+            let cluster = try await stage.cluster(nodeCount: nodes, hasFakeClock: hasFakeClock, coldDisk: coldDisk)
+            let eviction = Task { await coldDisk?.keepEvicting(nodes: cluster.nodes) }
+            defer { eviction.cancel() }
             do {
                 let code = try await run(on: cluster, stage, hasFakeClock)
                 await cluster.end()

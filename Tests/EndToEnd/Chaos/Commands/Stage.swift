@@ -23,13 +23,18 @@ struct StageOptions: ParsableArguments {
         let seed: UInt64
 
         /// A new cluster that serves.
-        func cluster(nodeCount: Int = ClusterFiles.founders.count, hasFakeClock: Bool = false) async throws -> Cluster {
-            let files = try ClusterFiles(
+        func cluster(
+            nodeCount: Int = ClusterFiles.founders.count,
+            hasFakeClock: Bool = false,
+            coldDisk: ColdDisk? = nil
+        ) async throws -> Cluster {
+            var files = try ClusterFiles(
                 directory: directory,
                 binaries: binaries,
                 isolation: isolation,
                 nodeCount: nodeCount
             )
+            files.coldDisk = coldDisk
             let cluster = try Cluster(files, hasFakeClock: hasFakeClock)
             do {
                 try await cluster.begin()
