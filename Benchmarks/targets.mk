@@ -67,6 +67,10 @@ bench-population: programs # benchmark profile reads and donations with up to te
 	$(SWIFT_RELEASE) build --product bench-users
 	Benchmarks/HTTP/population.py $(OPTIONS)
 
+bench-cold: bench-programs # benchmark 3 GB on slow disks beside PostgreSQL, then replace a node, back up and restore
+	@$(MAKE) --no-print-directory packages MORE_PACKAGES=postgresql-15
+	Benchmarks/HTTP/cold.py $(OPTIONS)
+
 bench-verify: bench-programs # measure galactl verify at up to a million donations
 	Benchmarks/HTTP/verification.py $(OPTIONS)
 

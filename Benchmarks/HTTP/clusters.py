@@ -165,11 +165,11 @@ class Cluster(peers.Gala):
                 raise peers.Trouble(f"{method} {path} returned {status} {response[:400]!r}")
             time.sleep(0.1)
 
-    def galactl(self, *arguments: object) -> str:
+    def galactl(self, *arguments: object, timeout: float = 300) -> str:
         endpoints = ",".join(f"http://127.0.0.1:{self.first_port + node}" for node in self.running())
         command = [str(self.binaries / "galactl"), *map(str, arguments), "--endpoint", endpoints]
         environment = untyped_peers.environment() | {"GALA_TOKEN": self.token}
-        done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=300)
+        done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=timeout)
         if done.returncode:
             raise peers.Trouble(f"{' '.join(command)} exited with {done.returncode}: {done.stdout}{done.stderr}")
         return done.stdout

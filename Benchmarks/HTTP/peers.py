@@ -130,6 +130,7 @@ class Peer:
 class Gala(Peer):
     name = "gala"
     first_port = 27000
+    cluster_id = "bench"
 
     def __init__(self, binaries):
         super().__init__()
@@ -146,7 +147,7 @@ class Gala(Peer):
             self.run("galactl", "cert", "create-node", node, "--directory", security)
             (self.directory / f"node{node}.json").write_text(json.dumps(self.configuration(node, security), indent=1))
         credentials = self.directory / "admin.json"
-        self.run("gala", "create-admin", "--directory", security, "--credentials", credentials, "--cluster-id", "bench")
+        self.run("gala", "create-admin", "--directory", security, "--credentials", credentials, "--cluster-id", self.cluster_id)
         self.token = json.loads(credentials.read_text())["token"]
 
     def run(self, program, *arguments):
@@ -156,7 +157,7 @@ class Gala(Peer):
 
     def configuration(self, node, security):
         return {
-            "cluster": {"id": "bench", "peers": {str(other): f"127.0.0.1:{27100 + other}" for other in NODES}},
+            "cluster": {"id": self.cluster_id, "peers": {str(other): f"127.0.0.1:{27100 + other}" for other in NODES}},
             "node": {
                 "id": node, "listen": f"127.0.0.1:{27100 + node}", "certificate": f"{security}/node-{node}.pem",
                 "key": f"{security}/node-{node}.key", "authority": f"{security}/ca.pem",

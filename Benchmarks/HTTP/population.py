@@ -11,7 +11,10 @@ split is under way.
   donation         POST /v1/donations by a random donor, from the wallet to one of 1,000 events
   mix              500 profile reads and 50 donations a second. Latencies count from the time a request was due
 
-A node caches 128 MiB of blocks and 16 MiB of rows. These hold most of 100,000 users and few of 10,000,000, but can hold
+With --cold, only the mix runs, on the disks of cold_disk.py and with 256 connections. The donors give in random order,
+so no wallet is read twice if there are 50 donors for each second.
+
+A node has 1 GiB of memory. Its caches hold most of 100,000 users and few of 10,000,000, but can hold
 the donors' wallets at any size. The kernel's page cache may hold all files, compressed; --evict empties it of them at
 the start. The client is one Python thread, which checks every answer and may limit the rate of reads. Processor time is
 that of the nodes alone, per request of any kind, and includes the jobs that donations leave and the wait for them.
@@ -28,6 +31,7 @@ import argparse
 import collections
 import concurrent.futures
 import dataclasses
+import itertools
 import json
 import os
 import pathlib
@@ -45,6 +49,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, closing, contextmanager
 from typing import Any
 
+import cold_disk
 import costs
 import dispatch
 import donations
@@ -57,6 +62,8 @@ untyped_peers: Any = peers
 
 EVENTS = 1_000
 MIX_READS, MIX_DONATIONS = 500, 50
+# Enough that a request need not wait for a connection unless latencies approach half a second.
+COLD_CLIENTS = 256
 # Longer than the interval at which a leader considers a split.
 CALM_SECONDS = 12
 # An hour less than the lifetime of the donors' access tokens.
@@ -93,6 +100,11 @@ class Cluster(dispatch.Cluster):
         self.settle_seconds: int = options.settle_seconds
         self.directory = parent / f"{size}-users-{options.nodes}-nodes"
         self.initial_partitions: int | None = options.partitions
+        self.disk: cold_disk.ColdDisk | None = None
+
+    def command(self, node: int, is_first: bool) -> list[str]:
+        prefix = self.disk.prefix if self.disk else []
+        return [*prefix, *untyped_peers.Gala.command(self, node, is_first), *cold_disk.memory_flags(self.binaries)]
 
     def configuration(self, node: int, security: pathlib.Path) -> Any:
         configuration = super().configuration(node, security)
@@ -162,9 +174,7 @@ class Cluster(dispatch.Cluster):
         return True
 
     def evict(self) -> None:
-        for path in self.table_files(peers.NODES):
-            with path.open("rb") as file:
-                os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+        cold_disk.evict(self.table_files(peers.NODES))
 
     def processor_seconds(self) -> float:
         return dispatch.processor_seconds([process.pid for process in self.processes.values()])
@@ -277,8 +287,9 @@ class Requests:
 
     def mix(self, seconds: int) -> Iterator[Request]:
         rate = MIX_READS + MIX_DONATIONS
+        donors = itertools.cycle(random.sample(self.population.donors, len(self.population.donors)))
         for number in range(rate * seconds):
-            request = self.read() if number * MIX_DONATIONS % rate else self.donation()
+            request = self.read() if number * MIX_DONATIONS % rate else self.donation(next(donors))
             yield dataclasses.replace(request, due=number / rate)
 
 
@@ -360,7 +371,8 @@ class Results:
         names = ["users", "request", "clients", "per second", "p50 ms", "p99 ms", "processor ms", "resident MiB"]
         untyped_donations.table(names, self.requests, {"request"})
         names = ["users", "partitions", "tables MiB", "bytes per user", "bytes per donation", "core, idle"]
-        untyped_donations.table([*names, "resident MiB, idle", "resident MiB, peak"], self.resources, set())
+        if self.resources:
+            untyped_donations.table([*names, "resident MiB, idle", "resident MiB, peak"], self.resources, set())
         sys.stdout.flush()
 
 
@@ -395,6 +407,20 @@ def measure(cluster: Cluster, population: Population, options: argparse.Namespac
     return results
 
 
+def measure_cold(cluster: Cluster, population: Population, options: argparse.Namespace) -> Results:
+    results = Results()
+    cluster.disk = disk = cold_disk.ColdDisk(cluster.directory, cold_disk.TABLES)
+    with cluster.running(peers.NODES):
+        cluster.settle()
+        untyped_donations.GivingGala.wait_until_spread(cluster, seconds=120)
+        before = disk.delayed_reads()
+        with disk.evicting():
+            results.run(cluster, "cold mix", Requests(cluster, population).mix(options.seconds), COLD_CLIENTS)
+        print(cold_disk.describe(disk.delayed_reads() - before, (MIX_READS + MIX_DONATIONS) * options.seconds))
+        print(f"peak resident memory: {cluster.memory('VmHWM')} MiB")
+    return results
+
+
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         description=__doc__,
@@ -403,7 +429,10 @@ def parse_options() -> argparse.Namespace:
         "  population.py --directory var/population --load-only\n  population.py --directory var/population",
     )
     parser.add_argument(
-        "--binaries", default=str(peers.ROOT / ".build/release"), help="directory with gala, galactl and bench-users"
+        "--binaries",
+        "--programs",
+        default=str(peers.ROOT / ".build/release"),
+        help="directory with gala, galactl and bench-users",
     )
     parser.add_argument("--sizes", type=donations.numbers, default="100000,1000000,10000000", help="numbers of users")
     parser.add_argument("--seconds", type=int, default=10, help="duration of each run")
@@ -414,6 +443,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--directory", type=pathlib.Path, help="keep the clusters here, and reuse earlier ones")
     parser.add_argument("--load-only", action="store_true", help="only create the clusters; needs --directory")
     parser.add_argument("--evict", action="store_true", help="evict the table files from the page cache at the start")
+    parser.add_argument("--cold", action="store_true", help="run only the mix, on disks whose reads take 1 ms")
     parser.add_argument("--settle-seconds", type=int, default=1_200, help="longest wait for compactions and splits")
     parser.add_argument(
         "--first-port", type=int, default=27_400, help="the first of 14 ports on the loopback interface"
@@ -440,7 +470,7 @@ def main() -> None:
             if options.load_only:
                 print(f"{size:,} users: {population.bytes_per_user:,.0f} bytes each", flush=True)
                 continue
-            results = measure(cluster, population, options)
+            results = (measure_cold if options.cold else measure)(cluster, population, options)
         finally:
             if not options.directory:
                 shutil.rmtree(parent, ignore_errors=True)

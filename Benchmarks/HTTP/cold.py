@@ -1,0 +1,260 @@
+#!/usr/bin/env python3
+"""Measures three nodes whose data exceeds their memory, on disks whose reads take 1 ms (see cold_disk.py).
+
+One namespace holds incompressible values of 2,000 bytes. Cold requests choose among all keys, and cached ones among
+2,000 that are spread evenly over them. Requests go to all nodes. The phases run in this order:
+
+  load         four clients write all keys in ascending order, in transactions of 1 MB. It runs if there is no data
+  gets         cached gets, then cold gets; and one client's gets of a cached key, alone and beside the cold ones
+  transaction  five transactions, each of which overwrites 900 random cold keys
+  gifts        cached gets, alone and beside one wallet gift a second
+  puts         cached puts, then cold puts
+  postgresql   the gets and puts on one PostgreSQL server
+  kill         a node is killed and restarted
+  replace      a node is lost and replaced
+  backup       a backup is restored into one node, and every key is compared
+
+The last three run under light load, with a history of 30 seconds, on nodes that control groups cap at 1 GiB. That needs
+root. The default size needs about 30 GB of free space.
+
+Exit codes: 0, measured; 1, a value was wrong, a node ended or a request kept failing; 2, the measurement could not run.
+"""
+
+import argparse
+import contextlib
+import dataclasses
+import io
+import json
+import os
+import pathlib
+import random
+import re
+import shutil
+import subprocess
+import sys
+import time
+import uuid
+from typing import Any
+
+import clusters
+import cold_cluster
+import cold_disk
+import cold_postgresql
+import cold_recovery
+import donations
+import peers
+import throughput
+from clusters import untyped_peers
+from cold_cluster import CACHED_KEYS, VALUE_BYTES, Cluster, latencies
+
+# This module has no type annotations.
+untyped_throughput: Any = throughput
+
+RATE_PHASES = ("gets", "transaction", "gifts", "puts")
+RECOVERY_PHASES = ("kill", "replace", "backup")
+PHASES = ("load", *RATE_PHASES, "postgresql", *RECOVERY_PHASES)
+BATCH_KEYS = 500
+TRANSACTION_KEYS = 900
+SHOWN_METRICS = re.compile(r"^(gala_\w*(?:loop|election|cache|compaction|stall)\w*) (\S+)$", re.MULTILINE)
+
+
+class Measurement:
+    def __init__(self, cluster: Cluster, options: argparse.Namespace) -> None:
+        self.cluster = cluster
+        self.options = options
+        self.noise_file = cluster.directory / "noise"
+        self.noise_file.write_bytes(cold_cluster.NOISE)
+
+    def run(self) -> None:
+        cluster = self.cluster
+        before = cluster.totals()
+        if not cluster.contents.keys:
+            self.create_users()
+            self.load()
+        for _ in range(self.options.rounds):
+            for phase in RATE_PHASES:
+                if phase in self.options.phases:
+                    print()
+                    cluster.settle(self.options.settle_seconds)
+                    getattr(self, phase)()
+        print(f"\nin all: {cold_cluster.describe_failures(cluster.totals() - before)}")
+        metrics = [dict(SHOWN_METRICS.findall(cluster.metrics(node))) for node in cluster.nodes]
+        for name in metrics[0]:
+            print(f"{name} by node: {', '.join(each.get(name, 'none') for each in metrics)}")
+
+    def create_users(self) -> None:
+        cluster = self.cluster
+        cluster.call("POST", "/v1/namespaces", {"name": "bench", "quotaBytes": 1 << 40}, cluster.token)
+        api_key = {"name": "bench", "namespace": "bench", "scopes": ["read", "write"]}
+        cluster.contents.api_key = cluster.call("POST", "/v1/api-keys", api_key, cluster.token)["secret"]
+        donor = clusters.Account(cluster.sign_up("donor"), self.log_in()["refreshToken"])
+        cluster.contents.event = cluster.create_event("Cause", cluster.open_wallet(donor)[0])
+        cluster.await_calm()
+
+    def log_in(self) -> Any:
+        return self.cluster.call("POST", "/v1/sessions", {"username": "donor", "password": donations.PASSWORD})
+
+    def commit(self, body: bytes) -> float:
+        """Returns a transaction's duration in ms, including its retries."""
+        start = time.monotonic()
+        self.cluster.send("POST", "/transactions", body)
+        return 1_000 * (time.monotonic() - start)
+
+    def load(self) -> None:
+        cluster, keys = self.cluster, self.options.keys
+        start, before = time.monotonic(), cluster.totals()
+
+        def written() -> str:
+            sizes = (f"{cluster.process_count(node, 'io', 'write_bytes') / 1e9:.2f}" for node in cluster.nodes)
+            return f"after {time.monotonic() - start:.0f} s; GB written by node: {', '.join(sizes)}"
+
+        def write(first: int) -> float:
+            if first and first % (250 * BATCH_KEYS) == 0:
+                print(f"  {first:,} keys {written()}")
+            return self.commit(cold_cluster.transaction(range(first, min(first + BATCH_KEYS, keys))))
+
+        with cluster.disk.evicting():
+            durations = clusters.in_parallel(write, range(0, keys, BATCH_KEYS), workers=4)
+            rate = keys * VALUE_BYTES / 1e6 / (time.monotonic() - start)
+        cluster.contents.keys = keys
+        cluster.contents_file.write_text(json.dumps(dataclasses.asdict(cluster.contents)))
+        print(f"load: {rate:.1f} MB/s, {keys:,} keys {written()}\n  transactions: {latencies(durations)}")
+        print(cluster.describe(cluster.totals() - before, len(durations)))
+        # Longer than the interval at which a leader considers a split.
+        cluster.settle(self.options.settle_seconds, calm_seconds=12)
+        print(f"  {len(cluster.partitions())} partitions {written()}")
+
+    def wrk(self, method: str, keys: int, seconds: int) -> Any:
+        contents = self.cluster.contents
+        ports = [str(self.cluster.first_port + node) for node in self.cluster.nodes]
+        command = ["wrk", f"-t{len(ports)}", f"-c{self.options.clients}", f"-d{seconds}s", "--latency", "--timeout=60s"]
+        command += ["-s", str(pathlib.Path(__file__).with_suffix(".lua")), f"http://127.0.0.1:{ports[0]}", "--"]
+        command += map(str, [method, contents.api_key, keys, contents.keys // keys, self.noise_file])
+        command.append(str(random.getrandbits(30)))
+        output = subprocess.check_output(command, env=os.environ | {"PORTS": " ".join(ports)}, text=True)
+        return untyped_throughput.Figures(output)
+
+    def rate(self, name: str, method: str, keys: int) -> float:
+        """Prints one run, and returns its successful requests a second."""
+        seconds, before = self.options.seconds, self.cluster.totals()
+        figures = self.wrk(method, keys, seconds)
+        rate = float(figures.rate - figures.failures / seconds)
+        times = f"p50 {figures.p50:.1f} ms, p99 {figures.p99:.1f} ms"
+        print(f"{name}: {rate:,.0f} a second, {times}, {figures.failures} failed")
+        print(self.cluster.describe(self.cluster.totals() - before, rate * seconds))
+        if rate <= 0:
+            raise SystemExit(f"no request succeeded; see the logs in {self.cluster.directory}")
+        return rate
+
+    def cached_rate(self, name: str, method: str) -> float:
+        """Warms the caches until a second passes almost without a miss, for at most ten, and then measures."""
+        for _ in range(10):
+            before = self.cluster.disk.delayed_reads()
+            requests = self.wrk(method, CACHED_KEYS, seconds=1).rate
+            if (self.cluster.disk.delayed_reads() - before)["random"] < requests / 50:
+                break
+        return self.rate(name, method, CACHED_KEYS)
+
+    def reading_cached_key(self) -> contextlib.AbstractContextManager[list[float]]:
+        return cold_disk.repeating(lambda: self.cluster.check(0), interval=0.05)
+
+    def gets(self) -> None:
+        cached = self.cached_rate("cached gets", "GET")
+        with self.reading_cached_key() as alone:
+            time.sleep(1)
+        with self.cluster.disk.evicting():
+            # Fills the caches with indexes and filters, as on a node that has been running for a while.
+            self.wrk("GET", self.cluster.contents.keys, seconds=2)
+            with self.reading_cached_key() as beside:
+                cold = self.rate("cold gets", "GET", self.cluster.contents.keys)
+        print(f"cold gets keep {cold / cached:.0%} of the cached rate")
+        print(f"a cached key alone: {latencies(alone)}\na cached key beside cold gets: {latencies(beside)}")
+
+    def puts(self) -> None:
+        cached = self.cached_rate("cached puts", "PUT")
+        self.cluster.settle(self.options.settle_seconds)
+        with self.cluster.disk.evicting():
+            cold = self.rate("cold puts", "PUT", self.cluster.contents.keys)
+        print(f"cold puts keep {cold / cached:.0%} of the cached rate")
+
+    def transaction(self) -> None:
+        before, durations = self.cluster.totals(), []
+        for _ in range(5):
+            numbers = random.sample(range(self.cluster.contents.keys), TRANSACTION_KEYS)
+            with self.cluster.disk.evicting():
+                durations.append(self.commit(cold_cluster.transaction(numbers)))
+                # Followers apply the transaction after its response.
+                time.sleep(1)
+        print(f"{TRANSACTION_KEYS} cold keys in a transaction: {', '.join(f'{each:,.0f}' for each in durations)} ms")
+        print(self.cluster.describe(self.cluster.totals() - before, len(durations)))
+
+    def gifts(self) -> None:
+        cluster = self.cluster
+        alone = self.cached_rate("cached gets without gifts", "GET")
+        token = self.log_in()["accessToken"]
+        allocation = {"eventId": cluster.contents.event, "amount": 100}
+        gift = {"allocations": [allocation], "currency": "USD", "source": {"type": "wallet"}}
+
+        def give() -> None:
+            cluster.call("POST", "/v1/donations", gift, token, str(uuid.uuid4()), random.choice(cluster.nodes))
+
+        with cold_disk.repeating(give, interval=1) as durations:
+            beside = self.cached_rate("cached gets beside one gift a second", "GET")
+        print(f"the application keeps {beside / alone:.0%} of its rate; gifts: {latencies(durations)}")
+
+
+def parse_options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(
+        description=__doc__,
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+        epilog="examples:\n  cold.py --directory /var/tmp/cold --phases load\n"
+        "  cold.py --directory /var/tmp/cold --phases gets,puts,postgresql --rounds 3",
+    )
+    programs = str(peers.ROOT / ".build/release")
+    parser.add_argument("--programs", "--binaries", default=programs, help="directory with gala and galactl")
+    parser.add_argument("--phases", type=lambda text: text.split(","), default=PHASES, help="by default, all")
+    parser.add_argument("--keys", type=int, default=1_500_000, help="number of keys to load")
+    parser.add_argument("--seconds", type=int, default=6, help="duration of each run")
+    parser.add_argument("--rounds", type=int, default=1, help="repetitions of the phases from gets to puts")
+    parser.add_argument("--clients", type=int, default=63, help="number of connections; a third go to each node")
+    parser.add_argument("--directory", type=pathlib.Path, help="keep the cluster here, or reuse an earlier one")
+    parser.add_argument("--settle-seconds", type=int, default=60, help="longest wait for compactions before a phase")
+    parser.add_argument("--first-port", type=int, default=28_600, help="the first of 100 loopback ports")
+    options = parser.parse_args()
+    if not set(options.phases) <= set(PHASES):
+        parser.error(f"--phases must be some of {','.join(PHASES)}")
+    if options.keys < CACHED_KEYS or options.clients < 3:
+        parser.error(f"--keys must be at least {CACHED_KEYS}, and --clients at least 3")
+    if min(options.seconds, options.rounds, options.settle_seconds) < 1:
+        parser.error("all numbers must be positive")
+    return options
+
+
+def main() -> None:
+    options = parse_options()
+    if not shutil.which("wrk"):
+        raise peers.Trouble("wrk is not installed: apt-get install wrk")
+    if isinstance(sys.stdout, io.TextIOWrapper):
+        sys.stdout.reconfigure(line_buffering=True)
+    directory = (options.directory or untyped_peers.place() / f"cold-{os.getpid()}").resolve()
+    cluster, phases = Cluster(directory / "gala", options.programs, options.first_port), set(options.phases)
+    needs_load = not cluster.contents.keys and phases != {"postgresql"}
+    if needs_load and (cluster.directory / "security").exists():
+        raise peers.Trouble(f"the load of {cluster.directory} has not finished; remove that directory")
+    print(untyped_peers.describe_machine())
+    print(subprocess.check_output([cluster.binaries / "gala", "--version"], text=True).strip())
+    print(f"{' '.join(cold_disk.memory_flags(cluster.binaries)) or 'fixed cache sizes'}; files in {directory}")
+    if needs_load or phases.intersection(RATE_PHASES):
+        with cluster.serving():
+            Measurement(cluster, options).run()
+    if "postgresql" in phases:
+        cold_postgresql.measure(directory / "postgresql", cluster.contents.keys or options.keys, options)
+    if phases.intersection(RECOVERY_PHASES):
+        cold_recovery.measure(cluster, options.phases)
+    # A failed run keeps its logs and data.
+    if not options.directory:
+        shutil.rmtree(directory)
+
+
+if __name__ == "__main__":
+    untyped_peers.run(main)
