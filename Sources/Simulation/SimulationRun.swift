@@ -89,6 +89,9 @@ public struct SimulationCoverage: Sendable {
         }
         figureCounts.merge(world.nodes.figures, uniquingKeysWith: +)
         figureCounts.merge(world.repartitions.figures, uniquingKeysWith: +)
+        if world.options.coldRows != nil {
+            figureCounts["cache misses"] = world.machines.reduce(0) { $0 + $1.cacheMisses }
+        }
         answered = tally.answered
         unknown = tally.unknown
         refused = tally.refused

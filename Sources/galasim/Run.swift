@@ -11,7 +11,8 @@ struct Run: AsyncParsableCommand {
         discussion: """
             Each seed simulates a cluster with clients: some virtual seconds with faults, then recovery until \
             the cluster converges, then a check of the clients' histories. Runs are deterministic: the same \
-            seed gives the same trace hash. With --seed, the last events of a failing run are printed.
+            seed gives the same trace hash. With --seed, the last events of a failing run are printed. \
+            A third of the seeds, and all from 1000000 on, have rows that must be read from a slow disk.
 
             Examples:
               galasim run --seed 4711

@@ -10,7 +10,7 @@ extension Transactions {
         guard machine.facts.owns(request.range) else {
             return reply(.outcome(.wrongPartition(epoch: machine.facts.epoch)))
         }
-        if request.findsBounds { return reply(bounds(for: request, own, machine)) }
+        if request.findsBounds { return respondWithBounds(to: request, own, machine, reply: reply) }
         // The list of writes may still be in memory, but their values are gone.
         if request.includesEveryWrite, request.after < machine.facts.safePoint { return reply(.tooOld) }
         takeWrites(own, machine)
@@ -81,15 +81,10 @@ extension Transactions {
 
     private func respond(_ number: UInt64, from list: ChangeList, _ own: ServedPartition, _ machine: StateMachine) {
         guard let (request, reply) = own.changeRequests.removeValue(forKey: number) else { return }
-        do throws(StateMachineError) {
-            reply(.changes(try machine.page(of: list, for: request)))
-        } catch {
-            loop.readFailed(error, of: own.partition)
-            reply(PartitionResponse(error))
-        }
+        respondWithPage(of: list, to: request, own, machine, reply: reply)
     }
 
-    /// Runs a ``ChangeScan`` on the reader thread.
+    /// Runs a ``ChangeScan`` on the read pool.
     private func scan(_ range: KeyRange, after: Timestamp, _ own: ServedPartition, _ machine: StateMachine) {
         var result: Result<ChangeList, StateMachineError>
         var scan: ChangeScan?
@@ -101,7 +96,8 @@ extension Transactions {
         }
         if scan?.readsEveryKey == true { counts.changeScans += 1 }
         let epoch = own.feedEpoch
-        loop.environment.executor.perform(on: .reader) {
+        let lane = ReadLane(ReadTenant(key: range.lower), scan?.readsEveryKey == true ? .long : .short)
+        let job = ReadPool.Job {
             result = Result { () throws(StateMachineError) in
                 do { return try scan?.run() ?? ChangeList(writes: [], through: .zero) } catch {
                     throw StateMachineError(error)
@@ -111,6 +107,7 @@ extension Transactions {
         } completion: { [weak handle = loop.handle] in
             if own.feedEpoch == epoch { handle?.loop?.transactions.scanned(range, result, own) }
         }
+        loop.readPool.submit(to: lane) { job }
     }
 
     private func scanned(_ range: KeyRange, _ result: Result<ChangeList, StateMachineError>, _ own: ServedPartition) {

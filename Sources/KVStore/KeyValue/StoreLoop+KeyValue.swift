@@ -16,8 +16,14 @@ extension StoreLoop {
     ) {
         do throws(KeyValueError) { try Self.check(key: key) } catch { return reply(.failure(error)) }
         let stored = OperatorKeys.stored(key)
-        if consistency == .stale, let local = staleValue(of: stored) { return reply(local) }
-        value(ofStored: stored, reply: reply)
+        guard consistency == .stale else { return value(ofStored: stored, reply: reply) }
+        readLocally(KeyRange(stored, stored + [0]), reply: reply) { [self] in
+            staleValue(of: stored)
+        } warming: { reader, _ in
+            _ = try reader.latest(of: stored)
+        } otherwise: { [self] in
+            value(ofStored: stored, reply: reply)
+        }
     }
 
     /// Reads a key of any key space, linearizably.
@@ -57,7 +63,22 @@ extension StoreLoop {
         }
         let range = OperatorKeys.range(prefix: prefix, from: from)
         let limit = ScanLimit(entries: limit)
-        if consistency == .stale, let local = stalePage(range, limit) { return reply(local) }
+        guard consistency == .stale else { return page(of: range, at: timestamp, limit: limit, reply: reply) }
+        readLocally(range, reply: reply) { [self] in
+            stalePage(range, limit)
+        } warming: { reader, part in
+            _ = try reader.entries(in: part, at: .max, limit: limit)
+        } otherwise: { [self] in
+            page(of: range, at: timestamp, limit: limit, reply: reply)
+        }
+    }
+
+    private func page(
+        of range: KeyRange,
+        at timestamp: Timestamp?,
+        limit: ScanLimit,
+        reply: @escaping (Result<KeyValuePage, KeyValueError>) -> Void
+    ) {
         func read(at timestamp: Timestamp) {
             scan(range, at: timestamp, limit: limit, patience: readTimeout) { result in
                 reply(result.map { KeyValuePage($0, at: timestamp) }.mapError { KeyValueError($0) })
@@ -135,6 +156,26 @@ extension StoreLoop {
     }
 
     // MARK: Stale reads
+
+    /// Reads the local replicas, after warming them if a cache-only read fails. `read` returns nil if one is missing.
+    private func readLocally<Value>(
+        _ range: KeyRange,
+        reply: @escaping (Result<Value, KeyValueError>) -> Void,
+        _ read: @escaping () -> Result<Value, KeyValueError>?,
+        warming warm: @escaping (PartitionReader, KeyRange) throws -> Void,
+        otherwise readAtLeader: @escaping () -> Void
+    ) {
+        guard let cached = store.cacheOnly(read) else { return readAtLeader() }
+        guard case .failure(.unreadable) = cached else { return reply(cached) }
+        let lane = ReadLane(.site, .short)
+        guard readPool.hasCapacity(in: lane) else { return reply(.failure(.overloaded)) }
+        let parts = (routing.descriptors(of: range) ?? []).compactMap { descriptor, part in
+            store.reader(of: descriptor.id).map { ($0, part) }
+        }
+        readPool.warm(parts, in: lane, read: warm) {
+            if let local = read() { reply(local) } else { readAtLeader() }
+        }
+    }
 
     /// Returns nil if this node has no replica with the key.
     private func staleValue(of stored: [UInt8]) -> Result<VersionedValue?, KeyValueError>? {

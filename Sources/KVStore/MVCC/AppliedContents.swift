@@ -11,6 +11,11 @@ struct AppliedContents: PartitionContents {
 
     var epoch: UInt64 { machine.facts.epoch }
 
+    private var cacheOnly: CacheOnlyScope { loop?.store.cacheOnly ?? .unrestricted }
+
+    /// See ``StateMachine/vacancy(of:)``. It is also nil if that would take the disk.
+    func vacancy(of draft: DraftParts) -> LogIndex? { cacheOnly { machine.vacancy(of: draft) } }
+
     func holder(against claims: Claims, except attempt: TransactionID?) -> (holder: IntentHolder, key: [UInt8])? {
         let intents = machine.intents
         if intents.isEmpty { return nil }
@@ -45,34 +50,44 @@ struct AppliedContents: PartitionContents {
 
     func read(_ keys: [[UInt8]], at timestamp: Timestamp?, valueBytes: Int?) -> PartitionResponse {
         guard keys.allSatisfy({ machine.facts.owns($0) }) else { return .outcome(.wrongPartition(epoch: epoch)) }
+        var entries: [StoredEntry?] = []
+        entries.reserveCapacity(keys.count)
+        var (returnedBytes, storedBytes) = (0, 0)
         do throws(StateMachineError) {
-            return try .reading(keys, maxBytes: ReadBudget.loopBytes) { key throws(StateMachineError) in
-                guard let timestamp else { return try machine.latest(of: key)?.truncated(to: valueBytes) }
-                guard let valueBytes else { return try machine.entry(of: key, at: timestamp) }
-                return try machine.entry(of: key, at: timestamp, valueBytes: valueBytes)
+            for key in keys where returnedBytes < WireLimits.readBytes && storedBytes < ReadBudget.loopBytes {
+                let entry = try cacheOnly { () throws(StateMachineError) in
+                    try machine.lookUp(key, at: timestamp, valueBytes: valueBytes)
+                }
+                entries.append(entry)
+                returnedBytes += entry?.sizeBytes ?? 0
+                storedBytes += entry?.storedBytes ?? 0
             }
         } catch {
-            return response(to: error)
+            guard error.isCacheMiss else { return response(to: error) }
         }
+        return .entries(entries)
     }
 
     func scan(_ range: KeyRange, at timestamp: Timestamp, limit: ScanLimit) -> PartitionResponse {
         guard machine.facts.owns(range) else { return .outcome(.wrongPartition(epoch: epoch)) }
         do throws(StateMachineError) {
             let budget = loop.map { ReadBudget.loop(for: limit, maxEntries: $0.options.transactions.loopScanEntries) }
-            return .page(
+            let page = try cacheOnly { () throws(StateMachineError) in
                 try machine.entries(in: range, at: timestamp, limit: limit.forOneResponse, budget: budget ?? .unlimited)
-            )
+            }
+            return .page(page)
         } catch {
             return response(to: error)
         }
     }
 
-    /// Returns nil for an unreadable record, which leaves the decision to the log: applying an entry reads the record
-    /// itself.
+    /// Returns nil for an unreadable or uncached record, which leaves the decision to the log: applying an entry reads
+    /// the record itself.
     func record(of attempt: TransactionID, primary: [UInt8]) -> TransactionOutcome? {
         do throws(StateMachineError) {
-            return try machine.reader.outcome(of: attempt, primary: primary)
+            return try cacheOnly { () throws(StateMachineError) in
+                try machine.reader.outcome(of: attempt, primary: primary)
+            }
         } catch {
             loop?.readFailed(error, of: machine.keys.partition)
             return nil
@@ -110,30 +125,6 @@ extension IntentMode {
 }
 
 extension PartitionResponse {
-    /// Reads as many keys as fit in one response.
-    ///
-    /// - Parameters:
-    ///   - first: The entries of the first keys, which have been read already.
-    ///   - maxBytes: Limits the size of the values that are read, including their omitted parts.
-    static func reading(
-        _ keys: [[UInt8]],
-        after first: [StoredEntry?] = [],
-        maxBytes: Int,
-        _ read: ([UInt8]) throws(StateMachineError) -> StoredEntry?
-    ) throws(StateMachineError) -> PartitionResponse {
-        var entries = first
-        entries.reserveCapacity(keys.count)
-        var returnedBytes = first.reduce(0) { $0 + ($1?.sizeBytes ?? 0) }
-        var storedBytes = 0
-        for key in keys[first.count...] where returnedBytes < WireLimits.readBytes && storedBytes < maxBytes {
-            let entry = try read(key)
-            entries.append(entry)
-            returnedBytes += entry?.sizeBytes ?? 0
-            storedBytes += entry?.storedBytes ?? 0
-        }
-        return .entries(entries)
-    }
-
     /// Maps a read error to a response.
     init(_ error: StateMachineError) {
         switch error {

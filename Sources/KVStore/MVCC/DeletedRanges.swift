@@ -36,7 +36,7 @@ struct DeletedRanges {
     private var uses = 0
     /// The lower bounds of the gaps that writes have left since the last pruning.
     private var fragments: [[UInt8]] = []
-    private var survey: Survey?
+    private var surveys: [Survey] = []
 
     var needsPruning: Bool { !fragments.isEmpty }
 
@@ -60,9 +60,9 @@ struct DeletedRanges {
     }
 
     mutating func noteWrite(of key: ArraySlice<UInt8>) {
-        if let survey, key.withUnsafeBytes({ survey.range.contains($0) }) {
+        for survey in surveys where key.withUnsafeBytes({ survey.range.contains($0) }) {
             survey.written.append(Array(key))
-            if survey.written.count > Self.maxSurveyWrites { self.survey = nil }
+            if survey.written.count > Self.maxSurveyWrites { surveys.removeAll { $0 === survey } }
         }
         guard let index = index(containing: key) else { return }
         let gap = gaps[index]
@@ -83,17 +83,17 @@ struct DeletedRanges {
 
     // MARK: Scans on another thread
 
-    /// Starts to collect the writes to a range, which voids an earlier survey.
+    /// Starts to collect the writes to a range.
     mutating func beginSurvey(of range: KeyRange) -> Survey {
         let begun = Survey(range)
-        survey = begun
+        surveys.append(begun)
         return begun
     }
 
     /// Adds the gaps of the state in which the survey began, unless some writes since then are unknown.
     mutating func finish(_ finished: Survey, found: [Gap]) {
-        guard survey === finished else { return }
-        survey = nil
+        guard let index = surveys.firstIndex(where: { $0 === finished }) else { return }
+        surveys.remove(at: index)
         if found.isEmpty { return }
         for gap in found.prefix(Self.limit) { insert(gap) }
         for key in finished.written { noteWrite(of: key[...]) }

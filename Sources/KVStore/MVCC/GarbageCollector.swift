@@ -112,6 +112,8 @@ struct GarbageCollector {
 
     /// Whether the batch has passed a history row or record that stays.
     private var hasKeptRows = false
+    /// If set, latest versions are not read. Their engine keys are listed here, and the results are meaningless.
+    var skippedLookups: [[UInt8]]?
 
     /// The history rows or records to delete, if none between them stays.
     var clearedRun: ClearedRun? {
@@ -192,7 +194,12 @@ struct GarbageCollector {
         return true
     }
 
-    private func current(_ key: [UInt8]) throws -> CurrentVersion? {
+    private mutating func current(_ key: [UInt8]) throws -> CurrentVersion? {
+        if skippedLookups != nil {
+            skippedLookups?.append(keys.current(key))
+            // The newest possible version leaves the least garbage, so the batch gets at least as far.
+            return CurrentVersion(.tombstone, .max)
+        }
         let row = try engine.withValue(of: keys.current(key)) { row in
             Result { () throws(FieldError) in try CurrentVersion(row: row) }
         }

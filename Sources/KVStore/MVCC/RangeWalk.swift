@@ -35,6 +35,8 @@ struct RangeWalk {
     var laterWrites: ChangeJournal.Excerpt?
     /// Whether the engine is known to have many deleted rows before the first one that it shows.
     var beginsWithGap = false
+    /// Whether a miss of the cache is an interruption instead of an error.
+    var stopsAtMiss = false
 
     /// The boundary between the keys that it has passed and the rest.
     private var position: [UInt8]
@@ -66,6 +68,8 @@ struct RangeWalk {
             isComplete = try passGaps(reader, visitor) && walk(to: end(of: range), reader, visitor)
         } catch let error as EngineError where error == .tooManySkipped {
             interruption = .tooManySkipped
+        } catch let error as EngineError where error == .notCached && stopsAtMiss {
+            interruption = .notCached
         }
         endRun()
         return isComplete ? nil : position

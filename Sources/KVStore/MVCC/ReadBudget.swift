@@ -34,4 +34,6 @@ enum ScanInterruption: Hashable, Sendable {
     case budgetSpent
     /// The engine has many deleted rows after the scan's position.
     case tooManySkipped
+    /// See ``CachingEngine``.
+    case notCached
 }

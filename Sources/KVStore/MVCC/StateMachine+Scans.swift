@@ -10,7 +10,12 @@ extension StateMachine {
         try PartitionReader.check(range, limit)
         var walk = try walk(over: range, at: timestamp, isReversed: limit.isReversed, budget: budget)
         if emptyRanges.covers(range) { return EntryPage(entries: [], next: nil) }
-        if limit.onlyCounts, let page = try recount(range, at: timestamp) { return page }
+        do throws(StateMachineError) {
+            if limit.onlyCounts, let page = try recount(range, at: timestamp) { return page }
+        } catch {
+            guard error.isCacheMiss else { throw error }
+        }
+        walk.stopsAtMiss = true
         var page: EntryPage
         do { page = try walk.page(of: engine, limit: limit) } catch { throw StateMachineError(error) }
         page.interruption = walk.interruption

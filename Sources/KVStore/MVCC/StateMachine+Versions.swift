@@ -2,6 +2,13 @@ internal import Raft
 
 /// Point reads on the state machine's thread. Recently used keys are served from the version cache.
 extension StateMachine {
+    /// Reads one key of a ``PartitionRequest/read(keys:at:attempt:valueBytes:)``.
+    func lookUp(_ key: [UInt8], at timestamp: Timestamp?, valueBytes: Int?) throws(StateMachineError) -> StoredEntry? {
+        guard let timestamp else { return try latest(of: key)?.truncated(to: valueBytes) }
+        guard let valueBytes else { return try entry(of: key, at: timestamp) }
+        return try entry(of: key, at: timestamp, valueBytes: valueBytes)
+    }
+
     /// Returns a key's latest entry, like ``PartitionReader/latest(of:)``.
     func latest(of key: [UInt8]) throws(StateMachineError) -> StoredEntry? {
         try PartitionReader.check(key)
@@ -58,7 +65,7 @@ extension StateMachine {
             do throws(EngineError) {
                 guard try engine.value(of: engineKey, upTo: 0) == nil else { return nil }
             } catch {
-                // Applying the entry will hit the same error.
+                // Applying the entry repeats the lookup.
                 return nil
             }
         }

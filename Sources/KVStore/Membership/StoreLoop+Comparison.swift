@@ -156,15 +156,29 @@ extension Store {
             }
             let name = ReplicaName(partition: partition, id: replica.core.id)
             var report = ChecksumReport(replica: name, index: scan.position.index, checksum: nil)
-            if reports.isEmpty {
+            if let result = scan.lastStep.take() {
                 report.checksum = try callMachine(partition) { () throws(StateMachineError) in
-                    try scan.advance(maxBytes: maxBytes)?.checksum
+                    try result.get()?.checksum
                 }
-                if report.checksum != nil { replica.scan = nil }
+            }
+            if report.checksum != nil {
+                replica.scan = nil
+            } else if reports.isEmpty, !scan.isAdvancing {
+                advance(scan, maxBytes: maxBytes)
             }
             reports.append(report)
         }
         return reports
+    }
+
+    private func advance(_ scan: ChecksumScan, maxBytes: Int) {
+        scan.isAdvancing = true
+        readPool?.read(for: .maintenance) { () throws(StateMachineError) in
+            try scan.advance(maxBytes: maxBytes)
+        } completion: { result in
+            scan.isAdvancing = false
+            scan.lastStep = result
+        }
     }
 
     /// Releases the scans' iterators, which keep the engine from closing.

@@ -11,6 +11,9 @@ final class Replica {
     var writtenHardState: HardState
     /// Committed entries that the core has handed out and that are not applied yet.
     var applying: CommittedEntries?
+    /// The first of them, if they were read from the log already.
+    private var loadedEntries: [Entry] = []
+    var prefetch = PrefetchState()
     /// The tick until which a follower may defer applying; see ``StoreOptions/followerApplyTicks``.
     var nextApplication = 0
     var commands = PendingCommands()
@@ -43,24 +46,41 @@ final class Replica {
         core = RaftCore(id: id, partition: partition, options: options, restoring: start.state, seed: seed)
     }
 
-    /// Applies the next batch of committed entries and returns them with their outcomes.
+    /// The next committed entries, or nil if they must be read from the log.
+    var nextEntries: [Entry]? {
+        guard let batch = applying else { return [] }
+        return batch.entries ?? (loadedEntries.first?.index == batch.first ? loadedEntries : nil)
+    }
+
+    var needsLog: Bool { nextEntries == nil }
+
+    /// Applies the next batch of committed entries and returns them with their outcomes. It ends before an entry
+    /// that misses the cache.
     ///
     /// - Parameter maxBytes: The limit for reading entries that are no longer cached in memory.
     func applyNext(
         from log: WriteAheadLog,
-        maxBytes: Int
+        maxBytes: Int,
+        within scope: CacheOnlyScope
     ) throws(StoreError) -> (entries: [Entry], outcomes: [AppliedEntry]) {
         guard let batch = applying else { return ([], []) }
         var entries: [Entry]
-        if let cached = batch.entries { entries = cached } else { entries = try read(batch, log, maxBytes: maxBytes) }
+        if let cached = nextEntries {
+            entries = cached
+        } else {
+            entries = try read(batch, log, maxBytes: maxBytes)
+            loadedEntries = entries
+        }
+        precondition(!entries.isEmpty, "committed entries must be in the log")
         // A comparison needs the data exactly as its entry leaves it.
         let marker = entries.firstIndex(where: ReplicaComparison.isMarker)
         if let marker { entries.removeSubrange((marker + 1)...) }
         let outcomes = try callMachine(partition) { () throws(StateMachineError) in
-            try machine.apply(entries, maxReplacedBytes: EntryApplier.maxBatchBytes)
+            try machine.apply(entries, maxReplacedBytes: EntryApplier.maxBatchBytes, within: scope)
         }
         if outcomes.count < entries.count { entries.removeSubrange(outcomes.count...) }
-        guard let last = entries.last else { preconditionFailure("committed entries must be in the log") }
+        guard let last = entries.last else { return ([], []) }
+        if !loadedEntries.isEmpty { loadedEntries = loadedEntries.filter { $0.index > last.index } }
         applying = nil
         if last.index < batch.last {
             let rest = batch.entries.map { Array($0[entries.count...]) }

@@ -45,7 +45,8 @@ extension Store {
                 continue
             }
             // The log cannot be read during a sync.
-            if phase == .prepared, replica.applying?.entries == nil { return applyQueue.prepend(id) }
+            if phase == .prepared, replica.needsLog { return applyQueue.prepend(id) }
+            if prefetchLog(of: replica) { continue }
             do throws(StoreError) {
                 try applyNext(of: replica, &pass)
             } catch {
@@ -58,7 +59,7 @@ extension Store {
                 return
             }
             isEngineFull = false
-            if replica.applying != nil { applyQueue.append(id) }
+            if replica.applying != nil, replica.prefetch.awaited == nil { applyQueue.append(id) }
             touched(replica)
         }
     }
@@ -68,7 +69,9 @@ extension Store {
 
     private func applyNext(of replica: Replica, _ pass: inout Pass) throws(StoreError) {
         let replacedBefore = replica.machine.garbage.versionBytes
-        let applied = try replica.applyNext(from: log, maxBytes: options.raft.maxApplyBytes)
+        let applied = try replica.applyNext(from: log, maxBytes: options.raft.maxApplyBytes, within: cacheOnly)
+        if replica.machine.missedEntry != nil { prefetch(unapplied: replica.nextEntries ?? [], of: replica) }
+        prefetchNextCollection(of: replica)
         if replica.scan != nil { scanning.insert(replica.partition) }
         var bytes = replica.machine.garbage.versionBytes - replacedBefore
         for entry in applied.entries { bytes += max(1, entry.payload.sizeBytes) }
@@ -95,6 +98,7 @@ extension Store {
 
     /// Removes a replica from the apply queue and the postponed set.
     func stopApplying(_ partition: PartitionID) {
+        replicas[partition]?.prefetch.awaited = nil
         postponed.remove(partition)
         applyQueue.removeAll { $0 == partition }
     }

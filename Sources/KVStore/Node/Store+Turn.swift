@@ -122,6 +122,7 @@ extension Store {
         if !write.entries.isEmpty { records.append(.entries(partition, write.entries)) }
         try callLog { () throws(LogError) in try log.append(records) }
         replica.writtenHardState = write.hardState
+        prefetch(appended: write.entries, of: replica)
         writes.append((partition, write.id))
         needsSync = true
     }

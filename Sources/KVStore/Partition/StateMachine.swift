@@ -24,12 +24,15 @@ public final class StateMachine {
     private var applier: EntryApplier
     /// Whether reloading from the engine failed after an error. It is retried before the next apply.
     private var isOutdated = false
+    /// The next entry, if applying it has missed the cache. The second attempt may wait for the disk.
+    private(set) var missedEntry: LogIndex?
     /// Whether the in-memory state matches the engine.
     var matchesEngine: Bool { !isOutdated }
 
     public var state: AppliedState { applier.state }
     var intents: IntentTable { applier.intents }
     var garbage: GarbageCounts { applier.garbage }
+    var hasRecentCommands: Bool { applier.isRecentRead }
 
     /// See ``ClearedRuns/take(minRows:)``.
     func takeClearedRanges(minRows: Int) -> [KeyRange] { applier.clearedRuns.take(minRows: minRows) }
@@ -99,8 +102,13 @@ public final class StateMachine {
         try apply(entries, maxReplacedBytes: .max)
     }
 
-    /// Stops after the entry with which the values that were moved to the history reach `maxReplacedBytes`.
-    func apply(_ entries: [Entry], maxReplacedBytes: Int) throws(StateMachineError) -> [AppliedEntry] {
+    /// Stops after the entry with which the values that were moved to the history reach `maxReplacedBytes`, or before
+    /// the first ``missedEntry``.
+    func apply(
+        _ entries: [Entry],
+        maxReplacedBytes: Int,
+        within scope: CacheOnlyScope = .unrestricted
+    ) throws(StateMachineError) -> [AppliedEntry] {
         if isOutdated { try reload() }
         let start = try firstUnapplied(entries)
         var applied: [AppliedEntry] = []
@@ -108,22 +116,29 @@ public final class StateMachine {
         for entry in entries[..<start] { applied.append(AppliedEntry(index: entry.index, outcome: .skipped)) }
         if start == entries.count { return applied }
 
+        let replacedBefore = applier.garbage.versionBytes
+        func applyNext(_ entry: DecodedEntry) throws(StateMachineError) -> Bool {
+            let index = entry.position.index
+            guard let outcome = try applier.apply(entry, within: missedEntry.take() == index ? .unrestricted : scope)
+            else {
+                missedEntry = index
+                return false
+            }
+            applied.append(AppliedEntry(index: index, outcome: outcome))
+            return applier.garbage.versionBytes - replacedBefore < maxReplacedBytes
+        }
         // Nearly every batch has one entry.
         if start == entries.count - 1 {
             let entry = try DecodedEntry(entries[start])
-            try write(hasConditions: entry.hasConditions) { () throws(StateMachineError) in
-                applied.append(AppliedEntry(index: entry.position.index, outcome: try applier.apply(entry)))
-            }
+            try write(hasConditions: entry.hasConditions) { () throws(StateMachineError) in _ = try applyNext(entry) }
             return applied
         }
         var fresh: [DecodedEntry] = []
         fresh.reserveCapacity(entries.count - start)
         for entry in entries[start...] { fresh.append(try DecodedEntry(entry)) }
         try write(hasConditions: fresh.contains { $0.hasConditions }) { () throws(StateMachineError) in
-            let replacedBefore = applier.garbage.versionBytes
             for entry in fresh {
-                applied.append(AppliedEntry(index: entry.position.index, outcome: try applier.apply(entry)))
-                if applier.garbage.versionBytes - replacedBefore >= maxReplacedBytes { break }
+                guard try applyNext(entry) else { break }
             }
         }
         return applied
@@ -134,7 +149,7 @@ public final class StateMachine {
         hasConditions: Bool,
         _ apply: () throws(StateMachineError) -> Void
     ) throws(StateMachineError) {
-        try applier.begin(hasConditions: hasConditions)
+        applier.begin(hasConditions: hasConditions)
         do throws(StateMachineError) {
             try apply()
             try applier.write()
@@ -156,6 +171,10 @@ public final class StateMachine {
     var emptyRanges: EmptyRanges { applier.emptyRanges }
 
     func updateEmptyRanges<Value>(_ update: (inout EmptyRanges) -> Value) -> Value { update(&applier.emptyRanges) }
+
+    func validationWalks(over ranges: [KeyRange], since start: Timestamp) -> [RangeWalk] {
+        applier.validationWalks(over: ranges, since: start)
+    }
 
     /// Returns nil unless the journal has all writes after the timestamp.
     func recentWrites(after timestamp: Timestamp) -> ChangeJournal.Excerpt? {
@@ -216,6 +235,7 @@ public final class StateMachine {
         }
         try callEngine { () throws(EngineError) in try engine.ingest(received.file) }
         applier.restart(from: received.state)
+        missedEntry = nil
         versions.removeAll()
         isOutdated = true
         try reload()

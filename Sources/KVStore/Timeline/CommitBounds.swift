@@ -73,9 +73,13 @@ extension Database {
     }
 }
 
-extension StateMachine {
+extension PartitionReader {
     /// Returns nil unless the timeline is complete. All commits up to the snapshot must be applied.
-    func commits(of namespace: [UInt8], for request: ChangesRequest) throws(StateMachineError) -> CommitBounds? {
+    func commits(
+        of namespace: [UInt8],
+        for request: ChangesRequest,
+        _ facts: PartitionMetadata
+    ) throws(StateMachineError) -> CommitBounds? {
         let (timestamp, snapshot) = (request.after, request.through)
         guard let start = facts.timeline.completeAfter else { return nil }
         guard timestamp >= start else {
@@ -83,7 +87,7 @@ extension StateMachine {
         }
         var bounds = CommitBounds(last: start, unchangedThrough: snapshot, safePoint: facts.safePoint)
         do {
-            let rows = try engine.iterator(over: keys.timeline(of: namespace))
+            let rows = try reader.iterator(over: keys.timeline(of: namespace))
             let position = keys.timelineKey(of: namespace, after: timestamp)
             var hasRow = try rows.seek(atOrBefore: position)
             if hasRow { bounds.last = max(start, try keys.write(ofTimelineRow: rows.key).timestamp) }

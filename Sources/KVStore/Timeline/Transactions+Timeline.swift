@@ -34,16 +34,15 @@ extension Transactions {
     }
 
     /// Returns the leader's response. Until the timeline is complete, the caller has to retry.
-    func bounds(for request: ChangesRequest, _ own: ServedPartition, _ machine: StateMachine) -> PartitionResponse {
+    func bounds(
+        for request: ChangesRequest,
+        _ own: ServedPartition,
+        _ machine: StateMachine
+    ) throws(StateMachineError) -> PartitionResponse {
         guard let namespace = Timeline.namespace(of: request.range) else {
             return .invalid(FieldError("range", "must be within the keys and locks of one namespace"))
         }
-        do throws(StateMachineError) {
-            if let found = try machine.commits(of: namespace, for: request) { return .bounds(found) }
-        } catch {
-            loop.readFailed(error, of: own.partition)
-            return PartitionResponse(error)
-        }
+        if let found = try machine.reader.commits(of: namespace, for: request, machine.facts) { return .bounds(found) }
         // The request proves the feature level, even if this node has not learned of it yet.
         if machine.facts.timeline == .off { loop.propose(.timeline(.recording, epoch: machine.facts.epoch), own) }
         return .moved(to: nil, mayHappen: false)

@@ -39,6 +39,8 @@ final class SimulatedMachine {
     var usualDiskMicroseconds: ClosedRange<Int>
     /// The latency multiplier during a slow-disk fault.
     var diskSlowness = 1
+    var coldRows: ColdRowsMix?
+    private var earlierCacheMisses = 0
     private let onFailure: (StoreError?) -> Void
 
     struct Copy {
@@ -71,11 +73,21 @@ final class SimulatedMachine {
         return .nanoseconds(time.nanoseconds * Int64(diskSlowness) * (worker == .engine ? 20 : 1))
     }
 
+    var cacheMisses: Int { earlierCacheMisses + (engine?.cache?.misses ?? 0) }
+
+    /// A few reads are slow enough to outlast a leadership, a split or a snapshot.
+    func readTime() -> Duration {
+        guard let coldRows else { return diskTime(.reader) }
+        let isOutlier = chance.perMillion(coldRows.outliersPerMillion)
+        return isOutlier ? chance.milliseconds(20...400) : chance.microseconds(coldRows.readMicroseconds) * diskSlowness
+    }
+
     /// Ends the process, if any. With `power`, unsynced data may be lost.
     func endProcess(power: SimulatedDisk.Survival?) {
         if let loop = process?.loop { logLevel = max(logLevel, loop.levels.log) }
         process?.die()
         process = nil
+        earlierCacheMisses = cacheMisses
         engine?.crash()
         engine = nil
         if let power { disk.losePower(power) } else { disk.kill() }
@@ -114,6 +126,10 @@ extension SimulatedMachine: NodeStorage {
 
     func openEngine() throws(EngineError) -> any Engine {
         let engine = try MemoryEngine(engineDisk, directory: "engine")
+        if let coldRows {
+            var evictions = chance.fork()
+            engine.cache = SimulatedCache { evictions.percent(coldRows.evictionPercent) }
+        }
         self.engine = engine
         return engine
     }

@@ -24,6 +24,7 @@ final class SimulatedProcess {
     private let clockRate: Int64
     private var lastEnqueued = MonotonicTime.zero
     private var workerBusyUntil: [MonotonicTime]
+    private var readersBusyUntil = MonotonicTime.zero
     /// If set, the process crashes after sending this many more messages.
     private var messagesUntilDeath: Int?
 
@@ -46,7 +47,7 @@ final class SimulatedProcess {
     var isStopped: Bool { waiting != nil }
     var incarnation: UInt64 { loop?.incarnation ?? 0 }
     /// The time at which the disk operations that have begun will be complete.
-    var diskIdleTime: MonotonicTime { workerBusyUntil.max() ?? scheduler.now }
+    var diskIdleTime: MonotonicTime { workerBusyUntil.reduce(readersBusyUntil, max) }
 
     /// Starts the store loop from the machine's disks.
     func start(
@@ -124,7 +125,7 @@ extension SimulatedProcess: MonotonicClock, EntropySource {
     func next() -> UInt64 { chance.bits() }
 }
 
-extension SimulatedProcess: LoopExecutor {
+extension SimulatedProcess: ConcurrentReadExecutor {
     func enqueue(_ action: @escaping () -> Void) {
         lastEnqueued = max(lastEnqueued, scheduler.now + chance.microseconds(1...20))
         scheduler.at(lastEnqueued) { [self] in run(action) }
@@ -143,13 +144,34 @@ extension SimulatedProcess: LoopExecutor {
         let index = LoopWorker.allCases.firstIndex(of: worker) ?? 0
         let start = max(scheduler.now, workerBusyUntil[index])
         let time = machine.diskTime(worker)
+        workerBusyUntil[index] = start + time
+        perform(on: worker, at: start, taking: time, work, completion: completion)
+    }
+
+    var maxConcurrentReads: Int { machine.coldRows?.readers ?? 64 }
+
+    func performRead(_ work: @escaping () -> Void, completion: @escaping () -> Void) {
+        let time = machine.readTime()
+        readersBusyUntil = max(readersBusyUntil, scheduler.now + time)
+        perform(on: .reader, at: scheduler.now, taking: time, work, completion: completion)
+    }
+
+    private func perform(
+        on worker: LoopWorker,
+        at start: MonotonicTime,
+        taking time: Duration,
+        _ work: @escaping () -> Void,
+        completion: @escaping () -> Void
+    ) {
         // The work takes effect at a random point of its duration, so a crash may come before or after it.
         let effectTime = start + .nanoseconds(time.nanoseconds / 8 * Int64(chance.below(9)))
-        workerBusyUntil[index] = start + time
         scheduler.at(effectTime) { [self] in
             run { [self] in
                 if worker != .reader { trace.note(worker == .log ? .synced : .flushed, node.rawValue, text: "\(node)") }
+                let cache = machine.engine?.cache
+                cache?.isOnWorker = true
                 work()
+                cache?.isOnWorker = false
                 let end = max(scheduler.now, start + time)
                 scheduler.at(end) { [self] in run(completion) }
             }

@@ -68,6 +68,9 @@ extension World {
     /// Checks that replicas with the same applied index have the same checksum.
     private func inspect(_ machine: SimulatedMachine, _ partition: PartitionID) {
         guard let store = machine.process?.loop?.store, !machine.losses.contains(.changedData) else { return }
+        // The check must not warm any rows.
+        let cache = machine.engine?.cache.take()
+        defer { machine.engine?.cache = cache }
         do throws(StoreError) {
             guard let sum = try store.checksum(of: partition), sum.position.index > .zero else { return }
             trace.note(.inspected, machine.id.rawValue, partition.rawValue, sum.position.index.rawValue)

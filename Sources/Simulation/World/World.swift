@@ -71,6 +71,7 @@ final class World {
         var chance = Chance(seed: seed)
         var options = WorldOptions(&chance, faultSeconds: faultSeconds)
         if services == nil { options.drawTransactions(seed: seed) } else { options.drawServices(seed: seed) }
+        options.coldRows = .draw(seed: seed)
         let conditions = (services as? any ConditionedWorkload)?.conditions
         if let conditions { options.apply(conditions) }
         if services is any UpgradeWorkload {
@@ -142,6 +143,7 @@ final class World {
             onFailure: { [unowned self] in processFailed(id, $0) }
         )
         machine.peers = peers
+        machine.coldRows = options.coldRows
         machine.isFounder = isFounder
         if isFounder, options.upgrade != nil { machine.program = .first }
         allMachines.append(machine)
@@ -220,6 +222,7 @@ final class World {
         for machine in machines {
             machine.diskSlowness = 1
             machine.engine?.writeBacklog = WriteBacklog()
+            machine.coldRows?.outliersPerMillion = 0
             machine.disk.capacityBytes = nil
             machine.disk.mendsItself()
             machine.process?.resume()

@@ -16,6 +16,8 @@ struct WorldOptions {
     var transactions: TransactionMix?
     /// Nil if all nodes run the newest binary from the start.
     var upgrade: UpgradeMix?
+    /// Nil if all rows are cached.
+    var coldRows: ColdRowsMix?
     /// Nil if the cluster keeps the nodes that it begins with.
     private(set) var membership: MembershipMix?
     /// Nil if the cluster keeps the partitions that it begins with.
@@ -66,6 +68,7 @@ struct WorldOptions {
         (changes.order, changes.mergePercent) = (.milliseconds(chance.from(50...200)), 30)
         take(changes)
         interruptions = InterruptionMix(&chance)
+        coldRows = .draw(seed: seed)
     }
 
     /// Draws the transaction options without affecting the seed's other choices.
@@ -148,6 +151,7 @@ struct WorldOptions {
     mutating func makeHealthy() {
         (isStable, faultDuration, upgrade, repartitioning) = (true, .zero, nil, nil)
         (nodes, clients) = (3, 0)
+        coldRows = nil
         transactions?.coordinatorDeathPercent = 0
         transactions?.partitions = 2
         let defaults = StoreLoopOptions()

@@ -33,6 +33,7 @@ final class ScriptedCluster {
             options.take(transactions)
             options.take(membership)
             options.upgrade = nil
+            options.coldRows = nil
             options.isStable = true
             options.clients = 1
             adjust(&options)

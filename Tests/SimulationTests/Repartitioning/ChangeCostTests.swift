@@ -52,7 +52,7 @@ import Testing
         let loop = try cluster.loop(1)
         var result: Result<EntryPage, TransactionError>?
         loop.scan(range, at: time, limit: ScanLimit(entries: 65), patience: .seconds(5)) { result = $0 }
-        cluster.run { loop.transactions.longReads.count == 1 }
+        cluster.run { loop.readPool.runningCount == 1 }
         cluster.run { result != nil }
         let page = try #require(result).get()
         #expect(page.entries.map(\.key) == [right] + keys && page.next == nil)

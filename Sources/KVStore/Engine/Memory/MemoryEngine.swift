@@ -22,6 +22,8 @@ public final class MemoryEngine: Engine, @unchecked Sendable {
     private var unflushed: [Version] = []
     private var lastNumber: UInt64 = 0
     private var backlog = WriteBacklog()
+    /// Nil if all rows count as cached. Only for an engine on the simulation's single thread.
+    package var cache: SimulatedCache?
 
     /// Opens an engine on a directory's durable state, creating the directory if necessary.
     ///
@@ -66,12 +68,14 @@ public final class MemoryEngine: Engine, @unchecked Sendable {
         try withLease { _ in
             guard !batch.isEmpty else { return }
             current.apply(batch)
+            cache?.insert(batch)
             appendVersion()
         }
     }
 
     public func withValue<R>(of key: [UInt8], _ body: (Span<UInt8>) -> R) throws(EngineError) -> R? {
-        try read { state, _ in state.value(of: key) }.map { body($0.span) }
+        try cache?.read(key)
+        return try read { state, _ in state.value(of: key) }.map { body($0.span) }
     }
 
     public func persistedValue(of key: [UInt8]) throws(EngineError) -> [UInt8]? {
@@ -80,11 +84,12 @@ public final class MemoryEngine: Engine, @unchecked Sendable {
 
     /// Returns an iterator over the latest version without copying it. `caching` is ignored.
     public func iterator(over range: KeyRange?, caching: CacheUse) throws(EngineError) -> any EngineIterator {
-        try read { state, lease in MemoryIterator(state, range: range, lease) }
+        let iterator = try read { state, lease in MemoryIterator(state, range: range, lease) }
+        return cache.map { ColdIterator(iterator, $0) } ?? iterator
     }
 
     public func snapshot() throws(EngineError) -> any EngineSnapshot {
-        try read { state, lease in MemorySnapshot(state, lease) }
+        try read { state, lease in MemorySnapshot(state, lease, cache) }
     }
 
     public func flush() throws(EngineError) {
@@ -168,4 +173,11 @@ extension MemoryEngine: BufferingEngine {
     }
 
     package func ingestDisjoint(_ file: any SortedFile) throws(EngineError) { try ingest(file) }
+}
+
+extension MemoryEngine: CachingEngine {
+    package func setCacheOnly(_ isCacheOnly: Bool) -> Bool {
+        defer { cache?.isCacheOnly = isCacheOnly }
+        return cache?.isCacheOnly ?? false
+    }
 }

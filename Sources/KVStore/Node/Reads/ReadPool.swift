@@ -66,6 +66,16 @@ package final class ReadPool {
         submit(to: ReadLane(tenant, .short)) { Job(work: work, completion: completion) }
     }
 
+    /// Runs a short read of a replica.
+    func read<Value>(
+        for tenant: ReadTenant,
+        _ work: @escaping () throws(StateMachineError) -> Value,
+        completion: @escaping (Result<Value, StateMachineError>) -> Void
+    ) {
+        var result = Result<Value, StateMachineError>.failure(.engine(.closed))
+        submit(for: tenant, { result = Result(catching: work) }, completion: { completion(result) })
+    }
+
     /// Calls `begin` on the loop when it is its turn, possibly at once, and runs the job that it returns.
     func submit(to lane: ReadLane, begin: @escaping () -> Job?) {
         if isClosed { return }
@@ -95,6 +105,10 @@ package final class ReadPool {
             }
             submit(to: lane) { job }
         }
+    }
+
+    func warm(_ extents: [LogExtents], completion: @escaping () -> Void) {
+        warm(extents, in: ReadLane(.maintenance, .short), read: { try $0.read() }, completion: completion)
     }
 
     /// Saves thread switches, without keeping other lanes waiting for long.

@@ -12,6 +12,26 @@ struct OutgoingSnapshot {
     var heard: Int
     /// Whether the receiver requested a chunk that this snapshot does not have.
     var isMismatched = false
+    /// Whether the read pool is using the writer.
+    var isReading = false
+    /// The result of the last read, which the next turn sends.
+    var read: Result<ChunkRead, StateMachineError>?
+}
+
+/// An attempt to generate one chunk of a snapshot.
+struct ChunkRead {
+    let number: UInt64
+    let outcome: SnapshotWriter.SeekOutcome
+    let chunk: [UInt8]?
+
+    /// The maximum number of chunks that one attempt generates while seeking forward.
+    private static var maxChunksPerSeek: Int { 16 }
+
+    init(_ number: UInt64, from writer: SnapshotWriter) throws(StateMachineError) {
+        self.number = number
+        outcome = try writer.seek(to: number, making: Self.maxChunksPerSeek)
+        chunk = outcome == .reached ? try writer.nextChunk() : nil
+    }
 }
 
 /// A snapshot being received from another node.
@@ -46,6 +66,8 @@ struct OutgoingSnapshots {
     private var pauses: [Pause] = []
     /// Reads of a log that a learner gets in place of a snapshot, oldest first. They share the rate limit.
     var logReads: [(partition: PartitionID, request: LogReadRequest)] = []
+    /// The reads of the log whose bytes are in the page cache by now.
+    var warmedLogReads: [LogRead] = []
     /// The bytes sent ahead of the rate limit. Nothing more is sent while there are any.
     var excessBytes = 0
 
@@ -53,7 +75,8 @@ struct OutgoingSnapshots {
     /// are not work.
     func hasWork(limit: Int, now: Int) -> Bool {
         (active.count < limit && waiting.contains { !isPaused($0, now) })
-            || (excessBytes <= 0 && (!logReads.isEmpty || active.contains { $0.wanted != nil }))
+            || (excessBytes <= 0 && (!logReads.isEmpty || active.contains { $0.wanted != nil && !$0.isReading }))
+            || !warmedLogReads.isEmpty || active.contains { $0.read != nil }
     }
 
     /// Suspends offers of a partition's snapshot to a follower until the given tick.

@@ -9,33 +9,47 @@ extension Store {
         }
         // The limit is checked once for all transfers, so that none starves.
         if outgoing.excessBytes <= 0 {
-            for index in outgoing.active.indices { try sendChunk(at: index) }
+            for index in outgoing.active.indices { readChunk(at: index) }
             try continueLimitedLogRead()
         }
+        for index in outgoing.active.indices { try sendChunk(at: index) }
+        try completeWarmedLogReads()
         for transfer in outgoing.active where transfer.isMismatched { restart(transfer) }
     }
 
-    private func sendChunk(at index: Int) throws(StoreError) {
+    private func readChunk(at index: Int) {
         let transfer = outgoing.active[index]
-        guard let wanted = transfer.wanted else { return }
+        guard let wanted = transfer.wanted, !transfer.isReading, transfer.read == nil else { return }
         let writer = transfer.writer
-        let outcome = try callMachine(transfer.partition) { () throws(StateMachineError) in
-            try writer.seek(to: wanted, making: Self.maxChunksPerSeek)
+        let read = { () throws(StateMachineError) in try ChunkRead(wanted, from: writer) }
+        guard let readPool else {
+            outgoing.active[index].read = Result(catching: read)
+            return
         }
-        switch outcome {
+        outgoing.active[index].isReading = true
+        readPool.read(for: .maintenance, read) { [weak self] result in
+            guard let self, let index = outgoing.active.firstIndex(where: { $0.writer === writer }) else { return }
+            outgoing.active[index].isReading = false
+            outgoing.active[index].read = result
+        }
+    }
+
+    private func sendChunk(at index: Int) throws(StoreError) {
+        guard let result = outgoing.active[index].read.take() else { return }
+        let transfer = outgoing.active[index]
+        let writer = transfer.writer
+        let read = try callMachine(transfer.partition) { () throws(StateMachineError) in try result.get() }
+        guard read.number == transfer.wanted else { return }
+        switch read.outcome {
         case .onTheWay: return
         case .behindEnd: outgoing.active[index].isMismatched = true
         case .reached:
             outgoing.active[index].wanted = nil
-            let chunk = try callMachine(transfer.partition) { () throws(StateMachineError) in try writer.nextChunk() }
-            guard let chunk else { return }
+            guard let chunk = read.chunk else { return }
             if options.snapshotBytesPerTick != nil { outgoing.excessBytes += chunk.count }
             sendMessage(.chunk(chunk), of: transfer.partition, at: writer.metadata.position, to: transfer.follower)
         }
     }
-
-    /// The maximum number of chunks generated per turn while seeking forward, so that other work is not starved.
-    private static var maxChunksPerSeek: Int { 16 }
 
     /// Restarts a transfer whose receiver holds chunks of a different snapshot.
     private func restart(_ transfer: OutgoingSnapshot) {

@@ -40,7 +40,7 @@ extension Transactions {
         let now = clock.greatest
         let from = Self.cursor(of: scope, contents.machine.facts)
         let rows = leadership.collection.begin(scope, options.collection)
-        if scope != .versions { finishUnsettled(partition, contents, now, limit: rows) }
+        if scope != .versions { finishUnsettled(leadership, contents.machine, now, limit: rows) }
         guard let safePoint = loop.pinView?.safePoint(at: now, retention: retention(of: partition)) else {
             return leadership.collection.failed(scope, options.collection, at: loop.ticks)
         }
@@ -86,18 +86,22 @@ extension Transactions {
 
     /// Scans a page of records for expired, committed transactions that their coordinator never settled, and resolves
     /// them again on every participant.
-    private func finishUnsettled(_ partition: PartitionID, _ contents: AppliedContents, _ now: Timestamp, limit: Int) {
-        let from = served[partition]?.settling ?? GarbageCollectionCursor(key: [])
-        let page: UnsettledPage
-        do throws(StateMachineError) {
-            page = try contents.machine.reader.unsettled(from: from, before: now, limit: limit)
-        } catch {
-            loop.readFailed(error, of: partition)
-            served[partition]?.settling = nil
-            return
+    private func finishUnsettled(_ leadership: ServedPartition, _ machine: StateMachine, _ now: Timestamp, limit: Int) {
+        if leadership.isScanningUnsettled { return }
+        leadership.isScanningUnsettled = true
+        let from = leadership.settling.take() ?? GarbageCollectionCursor(key: [])
+        loop.readPool.read(for: .maintenance) { [reader = machine.reader] () throws(StateMachineError) in
+            try reader.unsettled(from: from, before: now, limit: limit)
+        } completion: { [weak self] result in
+            leadership.isScanningUnsettled = false
+            guard let self, !leadership.isOver else { return }
+            switch result {
+            case .success(let page):
+                leadership.settling = page.next
+                for commit in page.found { finish(commit, of: leadership.partition) }
+            case .failure(let error): loop.readFailed(error, of: leadership.partition)
+            }
         }
-        served[partition]?.settling = page.next
-        for commit in page.found { finish(commit, of: partition) }
     }
 
     private func finish(_ commit: UnsettledCommit, of home: PartitionID) {

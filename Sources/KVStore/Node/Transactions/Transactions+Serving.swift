@@ -32,7 +32,7 @@ extension Transactions {
         if queuesSettlement(request, leadership, contents) { return respond(requester, .outcome(.done)) }
         let number = leadership.participant.receive(request, now: currentTime, contents: contents)
         if let witness, witness.replica.node == node { leadership.witnessed = (number, witness) }
-        if request.mayBeLong {
+        if request.readsRows {
             leadership.requesters[number] = .caller { [unowned self] response in
                 continueRead(request, after: response, of: partition, for: requester)
             }
@@ -143,12 +143,12 @@ extension Transactions {
     func propose(_ proposal: Participant.Proposal, _ number: UInt64, _ leadership: ServedPartition) {
         var step = proposal.command
         if case .commitOnce(var commit) = step {
-            commit.vacantAt = contents(of: leadership.partition)?.machine.vacancy(of: commit.draft.parts)
+            commit.vacantAt = contents(of: leadership.partition)?.vacancy(of: commit.draft.parts)
             leadership.cleanup.attachSettlements(to: &commit)
             step = .commitOnce(commit)
         } else if case .prepare(var prepare) = step, loop.level >= .primaryCommits {
             prepare.isPacked = true
-            prepare.vacantAt = contents(of: leadership.partition)?.machine.vacancy(of: DraftParts(prepare.draft))
+            prepare.vacantAt = contents(of: leadership.partition)?.vacancy(of: DraftParts(prepare.draft))
             step = .prepare(prepare)
         }
         let command = Command(

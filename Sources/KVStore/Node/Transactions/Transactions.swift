@@ -58,7 +58,8 @@ final class Transactions {
     /// Pending change feed calls, by number. Iterate in key order only, for determinism.
     var followers: [UInt64: ChangesFollower] = [:]
     var lastFollower: UInt64 = 0
-    var longReads = LongReads()
+    /// When a slow scan last caused a compaction.
+    var scanCompactedAt: MonotonicTime?
     /// The ranges that leaders watch for those calls. Iterate in sorted order only, for determinism.
     var watches: [ChangesWatch: ChangesWatchers] = [:]
 
@@ -231,6 +232,7 @@ final class ServedPartition {
     var collection: PartitionCollection
     /// The cursor of the scan for unsettled commits.
     var settling: GarbageCollectionCursor?
+    var isScanningUnsettled = false
     var repartition = RepartitionLeadership()
     /// The requests since `sampledAt`, and their rate in the interval before.
     var requests = 0
@@ -316,7 +318,7 @@ public struct TransactionsOptions: Hashable, Sendable {
     public var recentChangesBytes = 32 << 20
     /// Maximum number of writes that one scan for the change feed returns.
     public var scannedWrites = 50_000
-    /// A scan with a higher limit, or one that passes twice as many rows, continues on the reader thread.
+    /// A scan with a higher limit, or one that passes twice as many rows, continues on the read pool.
     package var loopScanEntries = 2_000
     /// The greatest difference between the nodes' clocks and cluster time that is made up without an operator's
     /// confirmation. It is half the time for which an idempotency key is kept.

@@ -16,7 +16,7 @@ extension EntryApplier {
             return try decide(id, primary: primary, now: now, mustEnd: mustEnd, at: index)
         case .settle(let id, let primary): return try settle(id, primary: primary)
         case .collect(let safePoint, let records, let from, let limit):
-            return try collect(safePoint: safePoint, records: records, from: from, limit: limit)
+            return try collect(CollectionBatch(safePoint: safePoint, records: records, from: from, limit: limit))
         case .reserveTimestamps(let below):
             facts.reserved = max(facts.reserved, below)
             return .done
@@ -311,24 +311,17 @@ extension EntryApplier {
 
     // MARK: Partition maintenance
 
-    private mutating func collect(
-        safePoint: Timestamp,
-        records: Timestamp,
-        from: [UInt8],
-        limit: Int
-    ) throws(StateMachineError) -> TransactionOutcome {
+    private mutating func collect(_ collection: CollectionBatch) throws(StateMachineError) -> TransactionOutcome {
         if facts.isRepartitioning { return .done }
         // Garbage collection reads the engine and counts the rows it removes, so earlier removals must be written
         // first.
         try writeEarlier()
-        facts.safePoint = max(facts.safePoint, safePoint)
-        facts.records = max(facts.records, records)
         do {
-            var sweep = try GarbageCollector(keys, facts, in: engine, limit: limit)
-            let start = try GarbageCollectionCursor(from)
-            let next = try sweep.run(from: start)?.encoded
-            if start.scope == .records { facts.recordSweep = next } else { facts.sweep = next }
-            if start.scope != .records, next == nil { try trimTimeline() }
+            let plan = try cacheOnly { try collection.plan(keys, facts, in: engine) }
+            let sweep = plan.collector
+            facts = plan.facts
+            for range in plan.trim?.removedRanges ?? [] { batch.delete(range) }
+            for row in plan.trim?.removedRows ?? [] { batch.delete(row) }
             garbage.collectedBytes += sweep.removedBytes
             if let run = sweep.clearedRun { clearedRuns.add(run) }
             for row in sweep.removed { batch.delete(row) }

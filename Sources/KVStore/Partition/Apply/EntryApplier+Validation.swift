@@ -47,21 +47,31 @@ extension EntryApplier {
         if let writes, writes.sizeBytes <= Self.quickJournalBytes { return writes.firstKey(in: footprint.ranges) }
         // The iterator does not see the unwritten batch.
         try writeEarlier()
-        let count = footprint.ranges.count
-        let short = ReadBudget(
-            rows: 1_024 / count,
-            bytes: ReadBudget.loopBytes / count,
-            maxSkipped: DeletedRanges.minRows
-        )
+        let short = Self.shortBudget(ranges: footprint.ranges.count)
         for range in footprint.ranges {
             var walk = walk(over: range, since: start, budget: writes == nil ? .unlimited : short)
             let written: [UInt8]?
-            do { written = try walk.firstWrittenKey(of: engine) } catch { throw StateMachineError(error) }
+            do { written = try cacheOnly { try walk.firstWrittenKey(of: engine) } } catch {
+                throw StateMachineError(error)
+            }
             for gap in walk.found { emptyRanges.deleted.insert(gap) }
             if let written { return written }
             if let writes, walk.interruption != nil { return writes.firstKey(in: footprint.ranges) }
         }
         return nil
+    }
+
+    /// Returns the walks with which the ranges would be validated now, for prefetching.
+    func validationWalks(over ranges: [KeyRange], since start: Timestamp) -> [RangeWalk] {
+        guard !ranges.isEmpty, start < .max else { return [] }
+        let writes = journal?.excerpt(of: keys.partition, after: start)
+        if let writes, writes.sizeBytes <= Self.quickJournalBytes { return [] }
+        let budget = writes == nil ? .readerThread : Self.shortBudget(ranges: ranges.count)
+        return ranges.map { walk(over: $0, since: start, budget: budget) }
+    }
+
+    private static func shortBudget(ranges count: Int) -> ReadBudget {
+        ReadBudget(rows: 1_024 / count, bytes: ReadBudget.loopBytes / count, maxSkipped: DeletedRanges.minRows)
     }
 
     /// If the node has written more since a transaction began, reading a short range is quicker than searching it.

@@ -42,10 +42,13 @@ extension EntryApplier {
     ) throws(StateMachineError) -> LatestVersion? {
         if isRemembered, let known = versions.latest(of: key, in: keys.partition) { return known }
         try writeEarlier(changing: key)
-        if isRemembered { return try limited(versions.read(key, whole: whole, keys, from: engine), of: key) }
-        let engineKey = keys.current(key)
-        let row = try callEngine { () throws(EngineError) in try engine.value(of: engineKey, upTo: .max) }
-        guard let row else { return nil }
+        if isRemembered {
+            let latest = try cacheOnly { () throws(StateMachineError) in
+                try versions.read(key, whole: whole, keys, from: engine)
+            }
+            return try limited(latest, of: key)
+        }
+        guard let row = try read(keys.current(key)) else { return nil }
         return try limited(damaged { () throws(FieldError) in try LatestVersion(row: row) }, of: key)
     }
 
@@ -73,11 +76,14 @@ extension EntryApplier {
     ) throws(StateMachineError) -> TransactionRecord? {
         if key.isEmpty { return nil }
         try writeEarlier(changingRecordOf: id)
-        let engineKey = keys.record(key, id)
-        guard let row = try callEngine({ () throws(EngineError) in try engine.value(of: engineKey) }) else {
-            return nil
-        }
+        guard let row = try read(keys.record(key, id)) else { return nil }
         return try damaged { () throws(FieldError) in try TransactionRecord(row: row[...]) }
+    }
+
+    private func read(_ engineKey: [UInt8]) throws(StateMachineError) -> [UInt8]? {
+        try callEngine { () throws(EngineError) in
+            try cacheOnly { () throws(EngineError) in try engine.value(of: engineKey, upTo: .max) }
+        }
     }
 
     // MARK: Writing
@@ -290,7 +296,7 @@ extension EntryApplier {
 
 extension Footprint.Use {
     /// Whether to use the version cache. Inserted and deleted keys are almost never in it.
-    fileprivate var isRemembered: Bool {
+    var isRemembered: Bool {
         switch change {
         case .insert, .delete: false
         default: true

@@ -6,7 +6,7 @@ internal import Raft
 ///
 /// **An entry does all its reads before its writes.** If it reads data that earlier entries of the batch may have
 /// changed, those are written to the engine first. One batch of entries may thus become several engine writes, each
-/// with the applied state of its last entry.
+/// with the applied state of its last entry. It also means that an entry can be abandoned if a read misses the cache.
 struct EntryApplier {
     let keys: PartitionKeys
     let engine: any Engine
@@ -14,6 +14,8 @@ struct EntryApplier {
     /// Collects writes for the change feed; nil while the partition has no followers.
     var recorder: ChangeRecorder?
     var journal: ChangeJournal?
+    /// For the reads that precede the current entry's first change.
+    private(set) var cacheOnly = CacheOnlyScope.unrestricted
     /// Set while rows are copied for a split. It is dropped if the data changes in any other way than by a batch.
     var changedRows: ChangedRows?
     /// The state after the last applied entry.
@@ -28,7 +30,7 @@ struct EntryApplier {
 
     /// Loaded with the first entry, so that an idle partition uses no memory for it.
     private(set) var recent = RecentCommands()
-    private var isRecentRead = false
+    private(set) var isRecentRead = false
     private(set) var writtenKeys: WrittenKeys
     var emptyRanges = EmptyRanges()
     var recentCounts = RecentCounts()
@@ -100,19 +102,34 @@ struct EntryApplier {
     // MARK: Batches
 
     /// Begins a batch of entries.
-    mutating func begin(hasConditions: Bool) throws(StateMachineError) {
-        if !isRecentRead {
-            recent = try RecentCommands(state, keys: keys, from: engine)
-            isRecentRead = true
-        }
+    mutating func begin(hasConditions: Bool) {
         overlay = hasConditions ? WriteOverlay(keys) : nil
     }
 
-    /// Applies the next entry.
-    mutating func apply(_ entry: DecodedEntry) throws(StateMachineError) -> AppliedEntry.Outcome {
+    /// Applies the next entry. Returns nil, having changed nothing, if it needs a row that `scope` does not allow.
+    mutating func apply(
+        _ entry: DecodedEntry,
+        within scope: CacheOnlyScope
+    ) throws(StateMachineError) -> AppliedEntry.Outcome? {
+        if case .repartition = entry.content { cacheOnly = .unrestricted } else { cacheOnly = scope }
+        do {
+            return try apply(entry)
+        } catch {
+            guard error.isCacheMiss else { throw error }
+            precondition(batch.count == earlierChanges, "an entry must do all its reads before its writes")
+            return nil
+        }
+    }
+
+    private mutating func apply(_ entry: DecodedEntry) throws(StateMachineError) -> AppliedEntry.Outcome {
         if batch.sizeBytes >= Self.maxBatchBytes { try write() }
         replacedValues = ReplacedValues()
         earlierChanges = batch.count
+        if !isRecentRead {
+            recent = try cacheOnly { () throws(StateMachineError) in try RecentCommands(state, keys: keys, from: engine)
+            }
+            isRecentRead = true
+        }
         let outcome: AppliedEntry.Outcome
         switch entry.content {
         case .noop:

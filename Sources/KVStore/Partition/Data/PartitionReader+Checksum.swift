@@ -32,6 +32,9 @@ extension PartitionReader {
 /// Computes in steps the checksum of a partition's data as it was when the scan was created.
 final class ChecksumScan {
     let position: LogPosition
+    /// Whether the read pool is using the scan, and the result of its last step. Only the loop touches these two.
+    var isAdvancing = false
+    var lastStep: Result<PartitionChecksum?, StateMachineError>?
     private let iterator: any EngineIterator
     private let prefixBytes: Int
     private var sum: RunningChecksum

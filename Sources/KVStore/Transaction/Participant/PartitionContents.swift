@@ -19,8 +19,8 @@ protocol PartitionContents {
     /// Returns any key on which a transaction holds an intent here, or nil if there is none.
     func anchor(of attempt: TransactionID) -> [UInt8]?
 
-    /// Reads keys at a timestamp, or their latest versions if it is nil. Returns as many as fit in one response, and at
-    /// least one.
+    /// Reads keys at a timestamp, or their latest versions if it is nil. Returns as many as fit in one response, up to
+    /// the first that is not cached.
     func read(_ keys: [[UInt8]], at timestamp: Timestamp?, valueBytes: Int?) -> PartitionResponse
 
     /// Scans a range at a timestamp, up to the limit and the size of one response.

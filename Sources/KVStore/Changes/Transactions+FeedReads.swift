@@ -1,0 +1,66 @@
+internal import Raft
+
+/// Reads the rows for the change feed's responses. After a miss, the pool warms them and the loop reads them again.
+extension Transactions {
+    func respondWithPage(
+        of list: ChangeList,
+        to request: ChangesRequest,
+        _ own: ServedPartition,
+        _ machine: StateMachine,
+        reply: @escaping (PartitionResponse) -> Void
+    ) {
+        respond(to: request, own, machine, reply: reply) { () throws(StateMachineError) in
+            .changes(try machine.page(of: list, for: request))
+        } warming: { [reader = machine.reader] in
+            let limit = request.from == nil ? request.limit.entries : .max
+            let page = request.includesEveryWrite ? list.everyWrite(limit: limit) : list.page(limit: limit)
+            return page.writes.filter { write in request.from.map { $0 < write } ?? true }.map { write in
+                let timestamp = request.includesEveryWrite ? write.timestamp : page.through
+                return { _ = try reader.entry(of: write.key, at: timestamp, valueBytes: 0) }
+            }
+        }
+    }
+
+    func respondWithBounds(
+        to request: ChangesRequest,
+        _ own: ServedPartition,
+        _ machine: StateMachine,
+        reply: @escaping (PartitionResponse) -> Void
+    ) {
+        respond(to: request, own, machine, reply: reply) { [unowned self] () throws(StateMachineError) in
+            try bounds(for: request, own, machine)
+        } warming: {
+            guard let namespace = Timeline.namespace(of: request.range) else { return [] }
+            let (reader, facts) = (machine.reader, machine.facts)
+            return [{ _ = try reader.commits(of: namespace, for: request, facts) }]
+        }
+    }
+
+    private func respond(
+        to request: ChangesRequest,
+        _ own: ServedPartition,
+        _ machine: StateMachine,
+        reply: @escaping (PartitionResponse) -> Void,
+        reading read: @escaping () throws(StateMachineError) -> PartitionResponse,
+        warming reads: () -> [() throws -> Void]
+    ) {
+        if let response = try? loop.store.cacheOnly(read) { return reply(response) }
+        let lane = ReadLane(ReadTenant(key: request.range.lower), .short)
+        guard loop.readPool.hasCapacity(in: lane) else { return reply(.overloaded) }
+        let epoch = machine.facts.epoch
+        loop.readPool.warm(reads(), in: lane) {
+            try $0()
+        } completion: { [weak self] in
+            guard let self else { return }
+            guard !own.isOver, contents(of: own.partition)?.machine === machine, machine.facts.epoch == epoch else {
+                return reply(.moved(to: nil, mayHappen: false))
+            }
+            do throws(StateMachineError) {
+                reply(try read())
+            } catch {
+                loop.readFailed(error, of: own.partition)
+                reply(PartitionResponse(error))
+            }
+        }
+    }
+}
