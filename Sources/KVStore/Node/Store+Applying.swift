@@ -70,11 +70,12 @@ extension Store {
     private func applyNext(of replica: Replica, _ pass: inout Pass) throws(StoreError) {
         let replacedBefore = replica.machine.garbage.versionBytes
         let applied = try replica.applyNext(from: log, maxBytes: options.raft.maxApplyBytes, within: cacheOnly)
-        if replica.machine.missedEntry != nil { prefetch(unapplied: replica.nextEntries ?? [], of: replica) }
+        if replica.machine.hasMissed { prefetch(unapplied: replica.nextEntries ?? [], of: replica) }
         prefetchNextCollection(of: replica)
         if replica.scan != nil { scanning.insert(replica.partition) }
         var bytes = replica.machine.garbage.versionBytes - replacedBefore
         for entry in applied.entries { bytes += max(1, entry.payload.sizeBytes) }
+        if replica.machine.hasPaused { bytes = max(bytes, EntryApplier.maxBatchBytes) }
         pass.bytes += bytes
         // Followers usually have no pending commands.
         if !replica.commands.isEmpty { completeCommands(zip(applied.entries, applied.outcomes), of: replica) }

@@ -24,8 +24,12 @@ public final class StateMachine {
     private var applier: EntryApplier
     /// Whether reloading from the engine failed after an error. It is retried before the next apply.
     private var isOutdated = false
-    /// The next entry, if applying it has missed the cache. The second attempt may wait for the disk.
-    private(set) var missedEntry: LogIndex?
+    /// The last entry that has missed the cache. Its later attempts may wait for the disk.
+    private var missedEntry: LogIndex?
+    /// Whether the last batch has ended before an entry that missed the cache.
+    private(set) var hasMissed = false
+    /// Whether the last batch has ended within the large values of an entry.
+    private(set) var hasPaused = false
     /// Whether the in-memory state matches the engine.
     var matchesEngine: Bool { !isOutdated }
 
@@ -103,12 +107,13 @@ public final class StateMachine {
     }
 
     /// Stops after the entry with which the values that were moved to the history reach `maxReplacedBytes`, or before
-    /// the first ``missedEntry``.
+    /// one that misses the cache. An entry that replaces much more takes several calls.
     func apply(
         _ entries: [Entry],
         maxReplacedBytes: Int,
         within scope: CacheOnlyScope = .unrestricted
     ) throws(StateMachineError) -> [AppliedEntry] {
+        (hasMissed, hasPaused) = (false, false)
         if isOutdated { try reload() }
         let start = try firstUnapplied(entries)
         var applied: [AppliedEntry] = []
@@ -119,13 +124,15 @@ public final class StateMachine {
         let replacedBefore = applier.garbage.versionBytes
         func applyNext(_ entry: DecodedEntry) throws(StateMachineError) -> Bool {
             let index = entry.position.index
-            guard let outcome = try applier.apply(entry, within: missedEntry.take() == index ? .unrestricted : scope)
-            else {
-                missedEntry = index
-                return false
+            let allowed = missedEntry == index ? .unrestricted : scope
+            switch try applier.apply(entry, within: allowed, budgetBytes: maxReplacedBytes) {
+            case .applied(let outcome):
+                applied.append(AppliedEntry(index: index, outcome: outcome))
+                return applier.garbage.versionBytes - replacedBefore < maxReplacedBytes
+            case .missed: (hasMissed, missedEntry) = (true, index)
+            case .paused: hasPaused = true
             }
-            applied.append(AppliedEntry(index: index, outcome: outcome))
-            return applier.garbage.versionBytes - replacedBefore < maxReplacedBytes
+            return false
         }
         // Nearly every batch has one entry.
         if start == entries.count - 1 {
@@ -235,7 +242,6 @@ public final class StateMachine {
         }
         try callEngine { () throws(EngineError) in try engine.ingest(received.file) }
         applier.restart(from: received.state)
-        missedEntry = nil
         versions.removeAll()
         isOutdated = true
         try reload()

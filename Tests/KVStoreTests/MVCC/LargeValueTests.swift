@@ -49,6 +49,23 @@ import Testing
         try expectValues(at: 19, machine)
     }
 
+    @Test(arguments: [
+        [once(at: 20, deletes)], [prepare(1, primary: "k10", deletes), commit(1, primary: "k10", at: 20)],
+    ])
+    func aLargeEntryTakesSeveralTurnsAndStaysAtomic(steps: [TransactionCommand]) throws {
+        let (machine, _) = try filled()
+        let entries = try entries(steps)
+        for _ in 0..<20 where machine.state.position != entries.last?.position {
+            try expectValues(at: 30, machine)
+            let copied = machine.garbage.versionBytes
+            _ = try machine.apply(entries, maxReplacedBytes: EntryApplier.maxBatchBytes)
+            #expect(machine.garbage.versionBytes - copied < 2 * EntryApplier.maxBatchBytes)
+        }
+        let (other, _) = try filled()
+        _ = try other.apply(entries)
+        expect(try machine.checksum() == other.checksum())
+    }
+
     @Test func anInterruptedEntryHasNoEffectAndCanBeRepeated() throws {
         let (machine, engine) = try filled()
         let entries = try entries([once(at: 20, Self.deletes)])

@@ -61,7 +61,7 @@ extension Store {
 
     /// Warms the next batch of a cold pass before it is proposed, because reads would wait behind its entry.
     func prefetchNextCollection(of replica: Replica) {
-        guard var batch = replica.prefetch.collection, replica.machine.missedEntry == nil else { return }
+        guard var batch = replica.prefetch.collection, !replica.machine.hasMissed else { return }
         guard let next = replica.machine.facts.sweep else {
             replica.prefetch.collection = nil
             return

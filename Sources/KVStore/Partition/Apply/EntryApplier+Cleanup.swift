@@ -11,6 +11,7 @@ extension EntryApplier {
         var replaced: [[LatestVersion?]] = []
         for resolution in cleanup.resolutions { replaced.append(try findReplaced(by: resolution.id)) }
 
+        try copyCutValues()
         var counters: WrittenCounters = [:]
         for (resolution, replaced) in zip(cleanup.resolutions, replaced) {
             let fate = TransactionFate.committed(resolution.timestamp)

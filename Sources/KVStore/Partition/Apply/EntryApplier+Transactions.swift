@@ -96,6 +96,7 @@ extension EntryApplier {
             return .committed(timestamp)
         }
         if let obstacle = try obstacle(to: footprint, found, of: id, at: timestamp) { return obstacle }
+        try copyCutValues()
         footprint.countWrites(over: found)
         for useIndex in footprint.uses.indices {
             guard let change = footprint.uses[useIndex].change else { continue }
@@ -203,6 +204,7 @@ extension EntryApplier {
             return .needsNewerTimestamp(key: part.anchor)
         }
         let replaced = try findReplaced(by: commit.id)
+        try copyCutValues()
         let state = TransactionRecord.State.committed(
             commit.timestamp,
             isSettled: commit.participants.isEmpty,
@@ -246,6 +248,7 @@ extension EntryApplier {
                 return .needsNewerTimestamp(key: part.anchor)
             }
             replaced = try findReplaced(by: id)
+            try copyCutValues()
         }
         if !isHome { try leaveTraces(of: parts, id, fate) }
         try release(id, fate, over: replaced)

@@ -41,6 +41,7 @@ extension EntryApplier {
         isRemembered: Bool = true
     ) throws(StateMachineError) -> LatestVersion? {
         if isRemembered, let known = versions.latest(of: key, in: keys.partition) { return known }
+        if let cut = replacedValues.cutVersion(of: key) { return cut }
         try writeEarlier(changing: key)
         if isRemembered {
             let latest = try cacheOnly { () throws(StateMachineError) in
@@ -185,7 +186,7 @@ extension EntryApplier {
         switch change {
         case .put(let value), .insert(let value):
             if let found {
-                try keepWhole(found, of: key)
+                keepWhole(found, of: key)
                 setCurrent(key, LatestVersion(value, timestamp))
             } else {
                 // A key's first version needs no cache update; see ``VersionCache``.
@@ -193,7 +194,7 @@ extension EntryApplier {
             }
         case .delete:
             guard let found, found.version.exists else { return }
-            try keepWhole(found, of: key)
+            keepWhole(found, of: key)
             setCurrent(key, LatestVersion(CurrentVersion(.tombstone, timestamp)))
         case .add(let addition):
             _ = try add(addition, to: key, over: found, at: timestamp)

@@ -67,6 +67,7 @@ struct EntryApplier {
         batch = WriteBatch()
         intents = IntentTable()
         changedRows = nil
+        replacedValues = ReplacedValues()
         unwrittenSums = [:]
     }
 
@@ -106,24 +107,35 @@ struct EntryApplier {
         overlay = hasConditions ? WriteOverlay(keys) : nil
     }
 
-    /// Applies the next entry. Returns nil, having changed nothing, if it needs a row that `scope` does not allow.
+    enum Attempt {
+        case applied(AppliedEntry.Outcome)
+        /// The entry needs a row that is not cached.
+        case missed
+        /// The entry has read or copied as many large values as one attempt may.
+        case paused
+    }
+
+    /// Tries to apply the next entry. No read can observe an attempt that does not succeed.
     mutating func apply(
         _ entry: DecodedEntry,
-        within scope: CacheOnlyScope
-    ) throws(StateMachineError) -> AppliedEntry.Outcome? {
+        within scope: CacheOnlyScope,
+        budgetBytes: Int
+    ) throws(StateMachineError) -> Attempt {
         if case .repartition = entry.content { cacheOnly = .unrestricted } else { cacheOnly = scope }
+        replacedValues.budgetBytes = budgetBytes
         do {
-            return try apply(entry)
+            let outcome = try apply(entry)
+            replacedValues = ReplacedValues()
+            return .applied(outcome)
         } catch {
-            guard error.isCacheMiss else { throw error }
+            guard error.isCacheMiss || error == .paused else { throw error }
             precondition(batch.count == earlierChanges, "an entry must do all its reads before its writes")
-            return nil
+            return error.isCacheMiss ? .missed : .paused
         }
     }
 
     private mutating func apply(_ entry: DecodedEntry) throws(StateMachineError) -> AppliedEntry.Outcome {
         if batch.sizeBytes >= Self.maxBatchBytes { try write() }
-        replacedValues = ReplacedValues()
         earlierChanges = batch.count
         if !isRecentRead {
             recent = try cacheOnly { () throws(StateMachineError) in try RecentCommands(state, keys: keys, from: engine)
