@@ -19,6 +19,8 @@ extension StoreLoop {
     }
 
     private func handOver(stalled replica: Replica) {
+        // Without reports, the successor may be just as stalled, and would hand over again.
+        guard level >= .stallReports else { return }
         let status = replica.core.status
         guard status.transferTarget == nil, let successor = successor(status, leaderships) else { return }
         replica.core.resign(to: status.configuration.voter(on: successor))
