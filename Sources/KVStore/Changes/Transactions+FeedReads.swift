@@ -14,9 +14,16 @@ extension Transactions {
         } warming: { [reader = machine.reader] in
             let limit = request.from == nil ? request.limit.entries : .max
             let page = request.includesEveryWrite ? list.everyWrite(limit: limit) : list.page(limit: limit)
-            return page.writes.filter { write in request.from.map { $0 < write } ?? true }.map { write in
+            let writes = page.writes.lazy.filter { write in request.from.map { $0 < write } ?? true }
+            let end = PageEnd(maxBytes: min(request.limit.bytes, WireLimits.readBytes))
+            return writes.prefix(request.limit.entries + TransactionLimits.operations).enumerated().map {
+                index,
+                write in
                 let timestamp = request.includesEveryWrite ? write.timestamp : page.through
-                return { _ = try reader.entry(of: write.key, at: timestamp, valueBytes: 0) }
+                return {
+                    guard end.mayInclude(index) else { return }
+                    end.count(try reader.entry(of: write.key, at: timestamp, valueBytes: 0), at: index)
+                }
             }
         }
     }
@@ -61,6 +68,24 @@ extension Transactions {
                 loop.readFailed(error, of: own.partition)
                 reply(PartitionResponse(error))
             }
+        }
+    }
+}
+
+/// Stops the concurrent reads of a page's values once those before them fill the page. Its lock guards all its state.
+private final class PageEnd {
+    private let lock = ReadWriteLock()
+    private var remainingBytes: Int
+    private var lastIndex = 0
+
+    init(maxBytes: Int) { remainingBytes = maxBytes }
+
+    func mayInclude(_ index: Int) -> Bool { lock.withShared { remainingBytes > 0 || index < lastIndex } }
+
+    func count(_ entry: StoredEntry?, at index: Int) {
+        lock.withExclusive {
+            if remainingBytes > 0 { lastIndex = max(lastIndex, index) }
+            remainingBytes -= entry?.storedBytes ?? 0
         }
     }
 }

@@ -25,8 +25,8 @@ struct RecentCounts {
 }
 
 extension StateMachine {
-    /// Derives a count from an earlier one. Returns nil if there is none, or if too much has been written since.
-    func recount(_ range: KeyRange, at timestamp: Timestamp) throws(StateMachineError) -> EntryPage? {
+    /// Returns nil if there is no earlier count, or if too much has been written since.
+    func recount(_ range: KeyRange, at timestamp: Timestamp) -> Recount? {
         let (maxJournalBytes, maxWrites) = (1 << 20, 256)
         guard let known = recentCounts.counts.last(where: { $0.range == range }),
             let writes = recentWrites(after: min(known.timestamp, timestamp)), writes.sizeBytes <= maxJournalBytes
@@ -34,24 +34,34 @@ extension StateMachine {
         var written: [[UInt8]] = []
         writes.forEachWrite(in: range) { key, _ in written.append(key) }
         guard written.count <= maxWrites else { return nil }
+        return Recount(known: known, written: written, timestamp: timestamp)
+    }
+}
+
+/// Derives a count from an earlier one, on any thread.
+struct Recount {
+    fileprivate let known: RecentCounts.Count
+    fileprivate let written: [[UInt8]]
+    fileprivate let timestamp: Timestamp
+
+    /// Returns nil if the earlier count is too old, or the written values are too large.
+    func page(reading entry: ([UInt8], Timestamp) throws -> StoredEntry?) throws -> EntryPage? {
         var page = EntryPage(entries: [], next: nil)
         page.counted = known.size
         var bytes = 0
         for key in Set(written).sorted(by: { KeyOrder.compare($0, $1) < 0 }) {
             let old: StoredEntry?
-            do throws(StateMachineError) {
-                old = try entry(of: key, at: known.timestamp, valueBytes: 0)
-            } catch {
-                if case .belowSafePoint = error { return nil }
-                throw error
+            do {
+                old = try entry(key, known.timestamp)
+            } catch StateMachineError.belowSafePoint {
+                return nil
             }
-            let new = try entry(of: key, at: timestamp, valueBytes: 0)
+            let new = try entry(key, timestamp)
             if let old { page.counted.remove(keyBytes: key.count, valueBytes: old.storedBytes) }
             if let new { page.counted.add(keyBytes: key.count, valueBytes: new.storedBytes) }
             bytes += (old?.storedBytes ?? 0) + (new?.storedBytes ?? 0)
             guard bytes <= ReadBudget.loopBytes else { return nil }
         }
-        recentCounts.note(page, of: range, at: timestamp)
         return page
     }
 }

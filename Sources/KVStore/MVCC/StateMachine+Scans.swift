@@ -10,11 +10,7 @@ extension StateMachine {
         try PartitionReader.check(range, limit)
         var walk = try walk(over: range, at: timestamp, isReversed: limit.isReversed, budget: budget)
         if emptyRanges.covers(range) { return EntryPage(entries: [], next: nil) }
-        do throws(StateMachineError) {
-            if limit.onlyCounts, let page = try recount(range, at: timestamp) { return page }
-        } catch {
-            guard error.isCacheMiss else { throw error }
-        }
+        if limit.onlyCounts, let page = try derivedCount(of: range, at: timestamp, limit: limit) { return page }
         walk.stopsAtMiss = true
         var page: EntryPage
         do { page = try walk.page(of: engine, limit: limit) } catch { throw StateMachineError(error) }
@@ -25,6 +21,24 @@ extension StateMachine {
             for gap in walk.found { cache.deleted.insert(gap) }
         }
         return page
+    }
+
+    /// After a miss, it returns a page that is interrupted at its start.
+    private func derivedCount(
+        of range: KeyRange,
+        at timestamp: Timestamp,
+        limit: ScanLimit
+    ) throws(StateMachineError) -> EntryPage? {
+        do {
+            let page = try recount(range, at: timestamp)?.page { try entry(of: $0, at: $1, valueBytes: 0) }
+            if let page { recentCounts.note(page, of: range, at: timestamp) }
+            return page
+        } catch {
+            guard StateMachineError(error).isCacheMiss else { throw StateMachineError(error) }
+            var page = EntryPage(entries: [], next: limit.isReversed ? range.upper : range.lower)
+            page.interruption = .notCached
+            return page
+        }
     }
 
     /// Returns a walk that is valid for the present state of the engine, or a snapshot of it.

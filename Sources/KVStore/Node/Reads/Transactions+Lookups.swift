@@ -32,14 +32,21 @@ final class PendingLookups {
             && entries.contains { if case .counter? = $0?.content { true } else { false } }
     }
 
+    fileprivate func set(_ entry: StoredEntry?, at index: Int) {
+        guard index < entries.count else { return }
+        entries[index] = entry
+        // Large values beyond the response are not kept until the end of the round.
+        if entry?.sizeBytes ?? 0 > WireLimits.readBytes / 64 { entries = fittingEntries }
+    }
+
     /// The entries that fit in one response.
-    fileprivate var response: PartitionResponse {
+    fileprivate var fittingEntries: [StoredEntry?] {
         var bytes = 0
         let fitting = entries.prefix { entry in
             defer { bytes += entry?.sizeBytes ?? 0 }
             return bytes < WireLimits.readBytes
         }
-        return .entries(Array(fitting))
+        return Array(fitting)
     }
 }
 
@@ -56,7 +63,7 @@ extension Transactions {
                 try reader.entry(of: key, at: timestamp ?? .max, valueBytes: valueBytes)
             } completion: { [weak self] result in
                 switch result {
-                case .success(let entry): lookups.entries[index] = entry
+                case .success(let entry): lookups.set(entry, at: index)
                 case .failure(let error): lookups.failure = error
                 }
                 lookups.runningCount -= 1
@@ -92,7 +99,7 @@ extension Transactions {
         guard confirmReplica(of: read) else { return }
         if let failure = lookups.failure { return fail(read, with: failure) }
         guard lookups.isComplete else { return continueLookups(lookups) }
-        guard lookups.mayHavePartialSum else { return respond(read.requester, lookups.response) }
+        guard lookups.mayHavePartialSum else { return respond(read.requester, .entries(lookups.fittingEntries)) }
         serve(read.request, of: read.machine.keys.partition, from: loop.node, for: read.requester)
     }
 }

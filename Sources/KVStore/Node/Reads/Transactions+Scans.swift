@@ -50,11 +50,17 @@ extension Transactions {
         var snapshot: (any EngineSnapshot)? = try callEngine { () throws(EngineError) in try machine.engine.snapshot() }
         let survey = machine.updateEmptyRanges { $0.deleted.beginSurvey(of: scan.rest) }
         let limit = scan.limit.forOneResponse.remaining(after: scan.page)
+        let recount =
+            limit.onlyCounts && scan.lane.kind == .short ? machine.recount(scan.rest, at: scan.timestamp) : nil
         let startedAt = loop.environment.clock.now
         var result = Result<EntryPage, any Error>.failure(EngineError.closed)
         return ReadPool.Job {
             guard let rows = snapshot.take() else { return }
-            result = Result { try walk.page(of: rows, limit: limit) }
+            let reader = PartitionReader(walk.keys, of: rows)
+            result = Result {
+                try recount?.page { try reader.entry(of: $0, at: $1, valueBytes: 0) }
+                    ?? walk.page(of: rows, limit: limit)
+            }
         } completion: { [weak self] in
             machine.updateEmptyRanges { $0.deleted.finish(survey, found: walk.found) }
             machine.pruneGaps()
