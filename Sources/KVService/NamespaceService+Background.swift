@@ -2,14 +2,16 @@ internal import KVStore
 
 extension NamespaceService {
     private static let refreshInterval = Duration.milliseconds(500)
-    private static let minScanInterval = Duration.seconds(5)
+    private static let measurementInterval = Duration.seconds(5)
+    private static let measurementTimeSlice = Duration.milliseconds(250)
 
     /// Does the node's background work until the task is cancelled or `sleep` throws.
     package func run() async {
         await withTaskGroup(of: Void.self) { group in
             group.addTask { try? await self.followCatalog() }
             group.addTask { try? await self.governLoad() }
-            group.addTask { try? await self.maintain() }
+            group.addTask { try? await self.measureNamespaces() }
+            group.addTask { try? await self.purgeNamespaces() }
             await group.next()
             group.cancelAll()
         }
@@ -49,36 +51,51 @@ extension NamespaceService {
         }
     }
 
-    /// Measures and purges the namespaces whose first partition this node leads, one at a time.
-    private func maintain() async throws {
-        var scans: [NamespaceID: (next: MonotonicTime, load: NamespaceLoad)] = [:]
-        var seenDeleted: Set<NamespaceID> = []
-        func isDue(_ id: NamespaceID) -> Bool {
-            database.leads(NamespaceKeys(id).all.lower) && scans[id]?.next ?? .zero <= database.now
-        }
+    private func leads(_ id: NamespaceID) -> Bool { database.leads(NamespaceKeys(id).all.lower) }
+
+    /// Measures the namespaces whose first partition this node leads, in turns.
+    private func measureNamespaces() async throws {
+        // The load is nil while work remains.
+        var turns: [NamespaceID: (next: MonotonicTime, load: NamespaceLoad?)] = [:]
         while true {
             try await sleep(.seconds(1))
-            for view in lastViews where isDue(view.namespace.id) {
+            for view in lastViews {
                 let (id, load, began) = (view.namespace.id, view.load, database.now)
+                guard leads(id), turns[id]?.next ?? .zero <= began else { continue }
                 do { try await view.prepareHistory() } catch { report(error) }
-                guard needsMeasuring(view.namespace.usage, hasRequests: scans[id]?.load != load) else { continue }
-                do { try await measure(id) } catch { report(error) }
-                // Scans take a fiftieth of the time at most, and less of it while the site needs the node.
-                let pause = (database.now - began) * (shared.throttle.spacing == nil ? 50 : 500)
-                scans[id] = (database.now + max(Self.minScanInterval, min(pause, options.retention / 6)), load)
+                guard needsMeasuring(view.namespace.usage, hasRequests: turns[id]?.load != load) else { continue }
+                var backlog = MeasurementBacklog.routine
+                do { backlog = try await measure(id, timeSlice: Self.measurementTimeSlice) } catch { report(error) }
+                let pause = pause(afterMeasuringFor: database.now - began, backlog)
+                turns[id] = (database.now + pause, backlog == .empty ? load : nil)
             }
-            for deleted in lastCatalog.deleted {
-                if seenDeleted.insert(deleted.id).inserted {
-                    scans[deleted.id] = (database.now + Self.purgeDelay, NamespaceLoad())
-                }
-                guard isDue(deleted.id) else { continue }
+            // The next leader may leave work too.
+            turns = turns.filter { lastView(of: $0.key) != nil && (leads($0.key) || $0.value.next > database.now) }
+        }
+    }
+
+    private func pause(afterMeasuringFor duration: Duration, _ backlog: MeasurementBacklog) -> Duration {
+        let isSiteBusy = shared.throttle.spacing != nil
+        guard database.level >= .sizeChanges else {
+            // Whole scans take a fiftieth of the time at most, and less of it while the site needs the node.
+            return max(Self.measurementInterval, min(duration * (isSiteBusy ? 500 : 50), options.retention / 6))
+        }
+        return backlog == .urgent && !isSiteBusy ? .zero : Self.measurementInterval
+    }
+
+    /// Purges the deleted namespaces whose first partition this node leads, one at a time.
+    private func purgeNamespaces() async throws {
+        var due: [NamespaceID: MonotonicTime] = [:]
+        while true {
+            try await sleep(.seconds(1))
+            let pending = lastCatalog.deleted
+            due = due.filter { id, _ in pending.contains { $0.id == id } }
+            for deleted in pending {
+                if due[deleted.id] == nil { due[deleted.id] = database.now + Self.purgeDelay }
+                guard leads(deleted.id), let time = due[deleted.id], time <= database.now else { continue }
                 do { try await purge(deleted) } catch { report(error) }
-                scans[deleted.id] = (database.now + .seconds(60), NamespaceLoad())
+                due[deleted.id] = database.now + .seconds(60)
             }
-            let catalog = lastCatalog
-            let known = Set(catalog.namespaces.map(\.id) + catalog.deleted.map(\.id))
-            scans = scans.filter { known.contains($0.key) }
-            seenDeleted.formIntersection(known)
         }
     }
 }

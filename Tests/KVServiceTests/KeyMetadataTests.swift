@@ -16,6 +16,21 @@ import Testing
         try #require(try await view.transact(bytes: 0) { try await $0.get(b(key)) }.value)
     }
 
+    @Test(arguments: [5, .newest] as [FeatureLevel])
+    func aKeyThatIsWrittenIntoADeletedRangeIsNew(level: FeatureLevel) async throws {
+        let (world, shop) = try await make()
+        world.model.level = level
+        try await shop.put(count: 2, prefix: "c/")
+        let result = try await shop.run { request in
+            request.rangeDeletions = [KeySelection(prefix: b("c/"))]
+            request.writes = [.init(key: b("c/0"), .put([1])), .init(key: b("c/1"), .insert([1]))]
+        }
+        for key in ["c/0", "c/1"] {
+            let found = try await record(key, shop)
+            #expect(found.created == result.timestamp && found.writes == 1)
+        }
+    }
+
     @Test func everyKindOfPutCountsUntilTheKeyIsDeleted() async throws {
         let (world, shop) = try await make()
         let (first, lease) = (try await shop.put("a", "1"), try await shop.grant())

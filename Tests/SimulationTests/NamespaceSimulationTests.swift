@@ -13,6 +13,7 @@ import Testing
             "events", "cursors expired", "large transactions", "reverse listings", "transactions repeated", "renewals",
             "fenced writes", "released tokens refused", "tokens of ended leases refused", "clocks confirmed",
             "partitions: split", "partitions: merge", "partitions: abandoned split", "compactions", "progress reports",
+            "usages compared",
         ]
         runner.run(seeds: 1...TestTier.choose(short: 12, long: 200), covering: required)
     }

@@ -60,8 +60,10 @@ struct FuzzRequests: FuzzTarget {
         (history.includesEveryWrite, reversed.isReversed) = (true, true)
         var bounds = history
         bounds.findsBounds = true
+        var sizes = history
+        (sizes.includesEveryWrite, sizes.sizeBoundaries) = (false, [Timestamp(3), Timestamp(5)])
         return [
-            .changes(bounds),
+            .changes(bounds), .changes(sizes),
             .timestamps(count: 3, clock: 1_000, hasTime: true, term: Term(4)),
             .read(keys: [[1], [2, 3]], at: Timestamp(8), attempt: id), .read(keys: [], at: nil, attempt: nil),
             .scan(KeyRange([1], [9]), at: Timestamp(8), limit: ScanLimit(entries: 10, bytes: 1_000)),
@@ -82,8 +84,10 @@ struct FuzzRequests: FuzzTarget {
         let page = EntryPage(entries: [.init(key: [1], entry: value), .init(key: [2], entry: counter)], next: [3])
         var bounds = CommitBounds(last: Timestamp(4), unchangedThrough: Timestamp(9), safePoint: Timestamp(2))
         bounds.keys = [[1], [2, 3]]
+        var sizes = TableSizes(boundaries: [Timestamp(3)])
+        sizes.count(writes: 1, of: [UInt8](repeating: 4, count: 11), from: value, to: nil)
         return [
-            .bounds(bounds),
+            .bounds(bounds), .sizes(SizeChangePage(difference: sizes, through: Timestamp(9))),
             .timestamps(first: Timestamp(7)), .entries([value, nil, counter]), .page(page), .outcome(.done),
             .entries([value.truncated(to: 1)]), .page(page.projected(by: .counting)),
             .expired, .moved(to: NodeID(2), mayHappen: true), .moved(to: nil, mayHappen: false), .died(key: [1]),

@@ -8,9 +8,10 @@ internal import KVStore
 ///        │ 03 │ id          counter: the bytes written to it
 ///        │ 04 │ id          the name of a deleted namespace whose rows remain
 ///        │ 05 │ id          counter: the bytes of the outcomes written to it (level 6)
+///        │ 06 │ id          its ``UsageLedger``, which only a measurement reads (level 7)
 struct Catalog: Sendable {
     enum Table: UInt8 {
-        case epoch, namespaces, usage, written, deleted, outcomes
+        case epoch, namespaces, usage, written, deleted, outcomes, ledger
     }
 
     struct Deleted: Sendable {
@@ -44,7 +45,7 @@ struct Catalog: Sendable {
     init(in snapshot: Snapshot) async throws {
         timestamp = snapshot.timestamp
         var usage: [NamespaceID: NamespaceUsage] = [:]
-        for item in try await snapshot.entries(in: KeyRange(prefix: [KeySpace.namespaceCatalog])) {
+        for item in try await snapshot.entries(in: KeyRange(Self.epochKey, Self.range(.ledger).lower)) {
             let id = NamespaceID(UInt64(bytes: item.key.suffix(8)))
             switch item.key.dropFirst().first.flatMap(Table.init) {
             case .epoch: (epoch, cluster) = (item.entry.version, try Row(item.entry, count: 0).text)
@@ -54,7 +55,7 @@ struct Catalog: Sendable {
             case .outcomes: usage[id, default: NamespaceUsage()].outcomes.written = item.entry.sum ?? 0
             case .deleted:
                 deleted.append(Deleted(id: id, name: try Row(item.entry, count: 0).text, deletedAt: item.entry.version))
-            case nil: break
+            case .ledger, nil: break
             }
         }
         for index in namespaces.indices { namespaces[index].usage = usage[namespaces[index].id] ?? NamespaceUsage() }

@@ -15,20 +15,24 @@ extension NamespaceService {
     func purge(_ deleted: Catalog.Deleted) async throws {
         let layout = NamespaceKeys(deleted.id)
         // Every grant needs an open lease, so the deletion of a lock's holder cannot pass the lock on.
-        try await purge(layout.range(.leases), in: database.snapshot())
-        let snapshot = try await database.snapshot()
-        try await purge(layout.all, in: snapshot)
-        guard deleted.deletedAt.advanced(by: Self.lateCommitWindow) <= snapshot.timestamp else { return }
+        try await purge(layout.range(.leases))
+        let began = try await database.snapshot().timestamp
+        try await purge(layout.all)
+        guard deleted.deletedAt.advanced(by: Self.lateCommitWindow) <= began else { return }
         _ = try await database.transact { transaction in
-            for table in [Catalog.Table.usage, .written, .outcomes, .deleted] {
+            for table in [Catalog.Table.usage, .written, .outcomes, .ledger, .deleted] {
                 transaction.delete(Catalog.key(table, deleted.id))
             }
         }
     }
 
-    private func purge(_ range: KeyRange, in snapshot: Snapshot) async throws {
-        try await snapshot.scanPages(range, limit: 900, valueBytes: 0) { page in
-            var rest = page
+    /// Each page has its own snapshot, because a purge can take longer than the history is kept.
+    private func purge(_ range: KeyRange) async throws {
+        var next: [UInt8]? = range.lower
+        while let lower = next {
+            let limit = ScanLimit(entries: 900, valueBytes: 0)
+            let page = try await database.snapshot().scan(KeyRange(lower, range.upper), limit)
+            var rest = page.entries
             while !rest.isEmpty {
                 try Task.checkCancellation()
                 let batch = try await rest.deleteFirstBatch(sizedBy: \.entry.storedBytes) { batch in
@@ -40,7 +44,7 @@ extension NamespaceService {
                 // The log is shared with gifts.
                 try await sleep(shared.throttle.spacing == nil ? .milliseconds(20) : .seconds(1))
             }
-            return true
+            next = page.next
         }
     }
 }

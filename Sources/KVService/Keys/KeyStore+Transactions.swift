@@ -12,6 +12,7 @@ extension KeyStore {
         let plan = try TransactionPlan(request, self)
         // Many small writes cost as much as a large one.
         return try await admitted(bytes: request.bytes + 256 * plan.rows) {
+            if let result = try await plan.resultWithoutCommit() { return result }
             guard let identity = request.identity, identity.mayBeRetried else {
                 try checkSpace(for: request)
                 return try await commit(plan, reserve)
@@ -59,8 +60,10 @@ extension KeyStore {
         }
         do {
             let committed = if let view { try await view.pruningFullLeases(transact) } else { try await transact() }
-            view?.runtime.countWritten(rows: plan.rows, bytes: plan.request.bytes)
-            if let identity = plan.request.identity { countOutcome(nil, of: identity) }
+            // Counting a deleted range has the namespace measured again, whichever node has served it.
+            let rows = plan.rows + committed.value.deleted.count { $0 > 0 }
+            view?.runtime.countWritten(rows: rows, bytes: plan.request.bytes)
+            if let identity = plan.request.identity { countOutcome(nil, of: identity, plus: plan.recordKeyBytes) }
             return TransactionResult(timestamp: committed.timestamp, reads: committed.value)
         } catch let error as TransactionError {
             throw plan.mapped(error)
@@ -99,10 +102,11 @@ extension KeyStore {
         )
     }
 
-    private func countOutcome(_ rejection: ServiceError?, of identity: TransactionRequest.Identity) {
+    private func countOutcome(_ rejection: ServiceError?, of identity: TransactionRequest.Identity, plus extra: Int = 0)
+    {
         guard let runtime = view?.runtime else { return }
         let record = TransactionRecord(rejection: rejection, of: identity, level: database.level)
-        let bytes = recordKey(of: identity.id).count - NamespaceKeys.headerBytes + record.encoded.count
+        let bytes = recordKey(of: identity.id).count - NamespaceKeys.headerBytes + record.encoded.count + extra
         if database.level >= .outcomeQuotas {
             runtime.countOutcomes(bytes: bytes + NamespaceUsage.rowBytes)
         } else {

@@ -6,10 +6,10 @@ struct TransactionPlan {
     let store: KeyStore
     let reads: [[UInt8]]
     let rangeReads: [KeyRange]
-    private let checks: [[UInt8]]
+    let checks: [[UInt8]]
     let rangeChecks: [KeyRange]
     let rangeDeletions: [KeyRange]
-    private let writes: [[UInt8]]
+    let writes: [[UInt8]]
 
     init(_ request: TransactionRequest, _ store: KeyStore) throws {
         let scope = store.scope
@@ -54,17 +54,23 @@ struct TransactionPlan {
             let record = TransactionRecord(rejection: nil, of: identity, level: transaction.level)
             try transaction.insert(record.encoded, at: store.recordKey(of: identity.id))
         }
+        try await store.view?.removeExpiries(replacedBy: request.writes, in: transaction)
         return found
     }
 
     private func write(after deletions: [EntryPage.Entry], in transaction: Transaction) async throws {
-        let written = Set(deletions.isEmpty ? [] : writes)
+        // A put after the transaction's own deletion is a first write, but an addition after it would be refused.
+        var counters: Set<[UInt8]> = []
+        for case (let key, .add) in zip(writes, request.writes.lazy.map(\.kind)) { counters.insert(key) }
         var replaced: [[UInt8]: StoredEntry] = [:]
         for item in deletions {
-            if written.contains(item.key) { replaced[item.key] = item.entry } else { transaction.delete(item.key) }
+            if counters.contains(item.key) { replaced[item.key] = item.entry } else { transaction.delete(item.key) }
         }
         for (key, write) in zip(writes, request.writes) {
-            let change = try replaced[key].map { try Self.combine(deletionOf: $0, with: write.kind) } ?? write.kind
+            var change = write.kind
+            if case .add(let addition) = change, let old = replaced[key] {
+                change = .add(try Self.combine(deletionOf: old, with: addition))
+            }
             try await store.scope.write(change, at: key, lifetime: write.lifetime, in: transaction)
         }
     }
@@ -73,21 +79,13 @@ struct TransactionPlan {
     /// deleted range, and so the old entry. It refuses a change between bytes and a counter.
     private static func combine(
         deletionOf old: StoredEntry,
-        with change: TransactionDraft.Change.Kind
-    ) throws -> TransactionDraft.Change.Kind {
-        switch change {
-        case .put, .delete: return change
-        case .insert(let value): return .put(value)
-        case .add(let addition):
-            let (delta, overflows) = addition.delta.subtractingReportingOverflow(old.sum ?? 0)
-            guard !overflows else {
-                throw ServiceError(
-                    .limitExceeded,
-                    "A transaction changes a counter by less than 2^63. Delete it first."
-                )
-            }
-            return .add(.init(delta, floor: addition.floor, ceiling: addition.ceiling))
+        with addition: TransactionDraft.Addition
+    ) throws -> TransactionDraft.Addition {
+        let (delta, overflows) = addition.delta.subtractingReportingOverflow(old.sum ?? 0)
+        guard !overflows else {
+            throw ServiceError(.limitExceeded, "A transaction changes a counter by less than 2^63. Delete it first.")
         }
+        return TransactionDraft.Addition(delta, floor: addition.floor, ceiling: addition.ceiling)
     }
 
     // MARK: Errors

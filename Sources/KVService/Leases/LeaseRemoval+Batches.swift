@@ -88,7 +88,7 @@ extension LeaseRemoval {
     }
 
     /// Returns those that it has removed. A row that was written meanwhile holds up only a few of its neighbours.
-    private func removeSome(of attachments: [Attachment], from lease: LeaseID?) async throws -> [Attachment] {
+    func removeSome(of attachments: [Attachment], from lease: LeaseID?) async throws -> [Attachment] {
         if attachments.isEmpty { return [] }
         var isRemoved = false
         let batch = try await attachments.deleteFirstBatch(sizedBy: \.valueBytes) {

@@ -13,13 +13,7 @@ extension NamespaceView {
             switch lifetime {
             case .permanent: continue
             case .lease(let id): leased.append((key, id))
-            case .seconds(let seconds):
-                // Cluster time runs up to a tenth fast while it catches up with the clocks.
-                let margin = Duration.seconds(1) + min(.seconds(seconds) / 9, .seconds(60))
-                let due = try await transaction.startTimestamp().advanced(by: .seconds(seconds) + margin)
-                let name = key[NamespaceKeys.headerBytes...]
-                transaction.put([], at: layout.key(.expiries, due.rawValue.bytes + name))
-                transaction.put([], at: layout.key(.marks, name))
+            case .seconds(let seconds): try await setExpiry(of: key, seconds: seconds, in: transaction)
             }
         }
         if leased.isEmpty { return }

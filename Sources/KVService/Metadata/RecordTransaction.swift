@@ -128,6 +128,8 @@ extension NamespaceView {
                     let value = try await body(records)
                     try await records.finish()
                     added = records.added
+                    // Counting deletions has the namespace measured again, whichever node has served them.
+                    if records.hasWrites { added.rows = max(1, added.rows) }
                     return value
                 }
             }

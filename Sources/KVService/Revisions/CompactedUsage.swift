@@ -13,8 +13,8 @@ struct CompactedUsage: Hashable {
 
 extension NamespaceView {
     /// - Parameters:
-    ///   - usage: The result of a scan of the snapshot.
-    ///   - previous: That of the scan before.
+    ///   - usage: The result of a measurement of the snapshot.
+    ///   - previous: That of the measurement before.
     func compactedUsage(
         of usage: NamespaceUsage,
         after previous: NamespaceUsage?,

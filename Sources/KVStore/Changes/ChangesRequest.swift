@@ -18,6 +18,8 @@ struct ChangesRequest: Hashable, Sendable {
     /// If true, the response is the ``CommitBounds`` around ``after``, with its keys if ``includesEveryWrite`` is set.
     /// Requires feature level 6.
     var findsBounds = false
+    /// If set, the response is a ``SizeChangePage`` with these ``TableSizes/boundaries``. Requires feature level 7.
+    var sizeBoundaries: [Timestamp]?
 
     /// A write: a key and its commit.
     struct Position: Hashable, Comparable, Sendable {

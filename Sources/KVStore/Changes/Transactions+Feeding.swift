@@ -11,6 +11,7 @@ extension Transactions {
             return reply(.outcome(.wrongPartition(epoch: machine.facts.epoch)))
         }
         if request.findsBounds { return respondWithBounds(to: request, own, machine, reply: reply) }
+        if request.sizeBoundaries != nil { return respondWithSizes(to: request, machine, reply: reply) }
         // The list of writes may still be in memory, but their values are gone.
         if request.includesEveryWrite, request.after < machine.facts.safePoint { return reply(.tooOld) }
         takeWrites(own, machine)

@@ -55,6 +55,14 @@ package protocol HistoryBackend: Sendable {
         upTo snapshot: Timestamp,
         listsKeys: Bool
     ) async throws(TransactionError) -> CommitBounds
+
+    /// See ``Database/sizeChange(in:after:through:boundaries:)``.
+    func sizeChange(
+        in range: KeyRange,
+        after: Timestamp,
+        through: Timestamp,
+        boundaries: [Timestamp]
+    ) async throws(TransactionError) -> TableSizes
 }
 
 /// What the key-value service needs beyond transactions.

@@ -184,8 +184,8 @@ public final class StateMachine {
     }
 
     /// Returns nil unless the journal has all writes after the timestamp.
-    func recentWrites(after timestamp: Timestamp) -> ChangeJournal.Excerpt? {
-        isOutdated ? nil : applier.journal?.excerpt(of: keys.partition, after: timestamp)
+    func recentWrites(in range: KeyRange? = nil, after timestamp: Timestamp) -> ChangeJournal.Excerpt? {
+        isOutdated ? nil : applier.journal?.excerpt(of: keys.partition, in: range, after: timestamp)
     }
 
     /// A scan of the current state for writes after a timestamp. It can be run on another thread.

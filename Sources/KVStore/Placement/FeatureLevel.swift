@@ -14,6 +14,7 @@
 /// | 4 | primary commits, declared tables, donor records, receipts, books, dinners, the continuous backup |
 /// | 5 | namespaces, API keys, feeds of every write, reverse scans |
 /// | 6 | reads without values, the index by time, counted puts, closed leases, large values |
+/// | 7 | changes of sizes, usage ledgers, due times in the marks of TTLs |
 ///
 /// Levels 1 to 6 are released, so their formats are fixed. A new format belongs to level 7.
 public struct FeatureLevel: Hashable, Comparable, Sendable, ExpressibleByIntegerLiteral, CustomStringConvertible {

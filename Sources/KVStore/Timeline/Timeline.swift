@@ -17,7 +17,7 @@ enum Timeline: Hashable, Sendable {
     /// The length of the key space's byte and a namespace's id.
     static let namespaceBytes = 9
     /// The values of the following byte that are indexed.
-    private static let tables: Range<UInt8> = 1..<3
+    static let tables: Range<UInt8> = 1..<3
 
     var completeAfter: Timestamp? { if case .complete(let after) = self { after } else { nil } }
 

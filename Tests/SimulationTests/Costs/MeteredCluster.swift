@@ -54,6 +54,9 @@ final class MeteredCluster: @unchecked Sendable {
         loop.routing.partition(of: [KeySpace.namespaces]).flatMap { loop.store.leader(of: $0) }
     }
 
+    /// Lets later calls enter at the leader, which does the namespaces' background work.
+    func enterAtLeader() throws { caller = try #require(leader).rawValue }
+
     /// Runs the cluster until `body` returns, and then stops it.
     func run(_ body: @escaping @Sendable () async throws -> Void) throws {
         defer { cluster.end() }

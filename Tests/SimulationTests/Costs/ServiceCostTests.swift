@@ -18,8 +18,6 @@ import Testing
         "catch up from a recent cursor": [.valueBytes, .versions, .waiters, .otherWrites],
         // It reads the fewer of the range's keys and the writes to other keys.
         "catch up on a prefix": [.keys],
-        // It adds up all rows, in the background.
-        "measure the usage": [.keys, .waiters, .otherWrites],
     ]
 
     @Test func costFollowsTheResponse() throws {

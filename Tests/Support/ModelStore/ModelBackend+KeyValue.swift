@@ -26,6 +26,26 @@ extension ModelBackend: HistoryBackend {
             return bounds
         }
     }
+
+    package func sizeChange(
+        in range: KeyRange,
+        after: Timestamp,
+        through: Timestamp,
+        boundaries: [Timestamp]
+    ) async throws(TransactionError) -> TableSizes {
+        try await call { state throws(TransactionError) in
+            try state.begin()
+            if after < state.oldestReadable { throw .snapshotTooOld }
+            var difference = TableSizes(boundaries: boundaries)
+            for key in state.keys(in: range) {
+                for commit in state.writes(of: key, after: after) where commit <= through {
+                    let old = state.entry(key, at: Timestamp(commit.rawValue - 1))
+                    difference.count(writes: 1, of: key, from: old, to: state.entry(key, at: commit))
+                }
+            }
+            return difference
+        }
+    }
 }
 
 extension ModelBackend: DirectBackend {

@@ -80,6 +80,7 @@ package final class NamespaceWorkload: ApplicationWorkload {
         while connection.isFaultPhase {
             try await connection.pause(upTo: 2_000)
             try? await verify(connection)
+            try? await UsageAudit(connection: connection).compareWithScans()
         }
     }
 
@@ -98,6 +99,7 @@ package final class NamespaceWorkload: ApplicationWorkload {
             try await awaitLastLease(connection, within: Self.maxLeaseLife)
         }
         try await connection.persist { try await verify(connection) }
+        try await UsageAudit(connection: connection).deleteEverything()
     }
 
     private func awaitLastLease(_ connection: SimulatedConnection, within limit: Duration) async throws {

@@ -161,7 +161,7 @@ package struct NamespaceRoutes: CoreRouteGroup {
                 $0.outcomeBytes
             },
             .integer("leases") { $0.leases }, .integer("lockRequests", "Holders and waiters.") { $0.lockRequests },
-            .time("measuredAt", .orNull, "The time of the scan. `bytes` and `outcomeBytes` are current.") {
+            .time("measuredAt", .orNull, "When rows were counted. `bytes` and `outcomeBytes` are current.") {
                 $0.measuredAt == .zero ? nil : $0.measuredAt.instant
             },
         ]

@@ -264,7 +264,7 @@ extension Transactions {
 extension PartitionResponse {
     fileprivate var isReadResult: Bool {
         switch self {
-        case .entries, .page, .bounds: true
+        case .entries, .page, .bounds, .sizes: true
         default: false
         }
     }

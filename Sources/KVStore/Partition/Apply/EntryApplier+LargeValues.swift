@@ -5,13 +5,13 @@ struct ReplacedValues {
     /// The size of those that are held in memory.
     fileprivate var heldBytes = 0
     /// The others, with only the start of their values. Never iterated.
-    fileprivate var cut: [[UInt8]: LatestVersion] = [:]
+    fileprivate var cut: [[UInt8]: (start: LatestVersion, size: RowSize?)] = [:]
     /// The keys of the cut values that are not in the history yet.
     fileprivate var uncopied: [[UInt8]] = []
     /// How much more of them the current attempt may read.
     var budgetBytes = Int.max
 
-    func cutVersion(of key: ArraySlice<UInt8>) -> LatestVersion? { cut.isEmpty ? nil : cut[Array(key)] }
+    func cutVersion(of key: ArraySlice<UInt8>) -> LatestVersion? { cut.isEmpty ? nil : cut[Array(key)]?.start }
 
     fileprivate mutating func spend(_ bytes: Int) throws(StateMachineError) {
         budgetBytes -= bytes
@@ -49,7 +49,7 @@ extension EntryApplier {
         try write()
         let start = Array(row.prefix(CurrentVersion.headerBytes + WriteCount.headerBytes))
         let cut = try damaged { () throws(FieldError) in try LatestVersion(row: start) }
-        replacedValues.cut[Array(key)] = cut
+        replacedValues.cut[Array(key)] = (cut, latest.flatMap { RowSize($0) })
         replacedValues.uncopied.append(Array(key))
         try replacedValues.spend(row.count)
         return cut
@@ -59,7 +59,7 @@ extension EntryApplier {
     mutating func copyCutValues() throws(StateMachineError) {
         while let key = replacedValues.uncopied.popLast() {
             guard let whole = try versions.read(key[...], keys, from: engine),
-                whole.version == replacedValues.cut[key]?.version
+                whole.version == replacedValues.cut[key]?.start.version
             else { throw .damaged(FieldError("version", "must not change while an entry is applied")) }
             var copy = WriteBatch()
             swap(&copy, &batch)
@@ -72,8 +72,11 @@ extension EntryApplier {
     }
 
     /// Moves a version that has passed through ``limited(_:of:)`` to its key's history, unless it is there already.
-    mutating func keepWhole(_ found: LatestVersion, of key: ArraySlice<UInt8>) {
+    /// Returns its whole size.
+    mutating func keepWhole(_ found: LatestVersion, of key: ArraySlice<UInt8>) -> RowSize? {
         precondition(replacedValues.uncopied.isEmpty, "cut values must be copied before the entry's writes")
-        if replacedValues.cutVersion(of: key) == nil { keep(found, of: key) }
+        if !replacedValues.cut.isEmpty, let cut = replacedValues.cut[Array(key)] { return cut.size }
+        keep(found, of: key)
+        return RowSize(found)
     }
 }

@@ -183,10 +183,12 @@ extension EntryApplier {
         over found: LatestVersion?,
         at timestamp: Timestamp
     ) throws(StateMachineError) {
+        var sizes = SizeChange()
         switch change {
         case .put(let value), .insert(let value):
+            sizes.new = RowSize(version: timestamp, valueBytes: value.count)
             if let found {
-                keepWhole(found, of: key)
+                sizes.old = keepWhole(found, of: key)
                 setCurrent(key, LatestVersion(value, timestamp))
             } else {
                 // A key's first version needs no cache update; see ``VersionCache``.
@@ -194,7 +196,7 @@ extension EntryApplier {
             }
         case .delete:
             guard let found, found.version.exists else { return }
-            keepWhole(found, of: key)
+            sizes.old = keepWhole(found, of: key)
             setCurrent(key, LatestVersion(CurrentVersion(.tombstone, timestamp)))
         case .add(let addition):
             _ = try add(addition, to: key, over: found, at: timestamp)
@@ -202,7 +204,7 @@ extension EntryApplier {
         }
         noteChange(of: key)
         recorder?.note(key, timestamp)
-        journal?.note(key, timestamp, in: keys.partition)
+        journal?.note(key, timestamp, sizes, in: keys.partition)
         if isIndexed(key) { batch.put(timelineRowOf: key, at: timestamp, in: keys.partition) }
     }
 
@@ -228,7 +230,8 @@ extension EntryApplier {
         put(entry, of: key)
         noteChange(of: key)
         recorder?.note(key, timestamp)
-        journal?.note(key, timestamp, in: keys.partition)
+        let sizes = SizeChange(old: found.flatMap { RowSize($0) }, new: RowSize(latest))
+        journal?.note(key, timestamp, sizes, in: keys.partition)
         return latest
     }
 

@@ -401,7 +401,7 @@ struct Coordinator: Hashable {
         case .invalid(let error): .invalid(error)
         case .unreadable(let text): .unreadable(text)
         case .tooOld: .snapshotTooOld
-        case .expired, .timestamps, .entries, .page, .changes, .bounds: .unknown
+        case .expired, .timestamps, .entries, .page, .changes, .bounds, .sizes: .unknown
         }
     }
 

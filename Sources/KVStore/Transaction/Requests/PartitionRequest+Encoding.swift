@@ -24,6 +24,7 @@ extension PartitionRequest {
         static let partialScan: UInt8 = 31
         static let count: UInt8 = 32
         static let bounds: UInt8 = 40
+        static let sizes: UInt8 = 45
     }
 
     /// Returns the encoded request.
@@ -79,6 +80,10 @@ extension PartitionRequest {
             bytes.append(Tag.settle)
             bytes.appendFixed(id.rawValue)
             try bytes.appendKey("primary", primary)
+        case .changes(let request) where request.sizeBoundaries != nil:
+            bytes.append(Tag.sizes)
+            try request.encode(into: &bytes)
+            bytes.appendBoundaries(request.sizeBoundaries ?? [])
         case .changes(let request) where request.findsBounds:
             bytes.append(Tag.bounds)
             try request.encode(into: &bytes)
@@ -156,6 +161,10 @@ extension PartitionRequest {
             var request = try ChangesRequest(from: &reader)
             request.findsBounds = true
             request.includesEveryWrite = try reader.flag("keys")
+            self = .changes(request)
+        case Tag.sizes:
+            var request = try ChangesRequest(from: &reader)
+            request.sizeBoundaries = try reader.boundaries()
             self = .changes(request)
         case Tag.watch: self = .watch(try reader.range("range"), after: try reader.timestamp("after"))
         case let tag:

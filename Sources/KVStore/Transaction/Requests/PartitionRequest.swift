@@ -78,6 +78,8 @@ enum PartitionResponse: Hashable, Sendable {
     case changes(ChangesPage)
     /// See ``ChangesRequest/findsBounds``.
     case bounds(CommitBounds)
+    /// See ``ChangesRequest/sizeBoundaries``.
+    case sizes(SizeChangePage)
     /// The outcome of a step.
     case outcome(TransactionOutcome)
     /// The command is too old to be deduplicated, so it is unknown whether an earlier copy was applied.

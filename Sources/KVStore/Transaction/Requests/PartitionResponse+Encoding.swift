@@ -22,6 +22,7 @@ extension PartitionResponse {
         static let countedPage: UInt8 = 30
         static let bounds: UInt8 = 40
         static let copiesTooMuch: UInt8 = 41
+        static let sizes: UInt8 = 45
     }
 
     private static let textBytes = 4 << 10
@@ -64,6 +65,10 @@ extension PartitionResponse {
         case .bounds(let bounds):
             bytes.append(Tag.bounds)
             bounds.encode(into: &bytes)
+        case .sizes(let page):
+            bytes.append(Tag.sizes)
+            bytes += page.difference.encoded
+            bytes.appendTimestamp(page.through)
         case .outcome(let outcome):
             bytes.append(Tag.outcome)
             outcome.encode(into: &bytes)
@@ -110,6 +115,9 @@ extension PartitionResponse {
         case Tag.page: self = .page(try Self.page(from: &reader))
         case Tag.changes: self = .changes(try ChangesPage(from: &reader))
         case Tag.bounds: self = .bounds(try CommitBounds(from: &reader))
+        case Tag.sizes:
+            let difference = try TableSizes(from: &reader)
+            self = .sizes(SizeChangePage(difference: difference, through: try reader.timestamp("through")))
         case Tag.outcome: self = .outcome(try TransactionOutcome(from: &reader))
         case Tag.expired: self = .expired
         case Tag.moved:

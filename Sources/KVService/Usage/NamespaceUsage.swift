@@ -2,8 +2,8 @@ package import KVStore
 
 /// The space that a namespace takes in one replica, before compression.
 ///
-/// A row is either older than the retained history, or was written within it. A background scan measures the former. The
-/// nodes count the latter as they write, so a flood is noticed without waiting for a scan.
+/// A row is either older than the retained history, or was written within it. A measurement counts the former. The
+/// nodes count the latter as they write, so a flood is noticed without waiting for a measurement.
 package struct NamespaceUsage: Hashable, Sendable {
     /// The value of ``written`` at a time.
     struct Mark: Hashable {
@@ -20,10 +20,10 @@ package struct NamespaceUsage: Hashable, Sendable {
         var written: Int64 = 0
     }
 
-    /// Zero before the first scan.
+    /// Zero before the first measurement.
     package internal(set) var measuredAt = Timestamp.zero
     package internal(set) var keys: Int64 = 0
-    /// The current rows, as of the scan.
+    /// The current rows, as of the measurement.
     package internal(set) var liveBytes: Int64 = 0
     /// The part of ``liveBytes`` for leases, and for the rows that end keys and locks.
     package internal(set) var leaseBytes: Int64 = 0
@@ -34,7 +34,7 @@ package struct NamespaceUsage: Hashable, Sendable {
     package internal(set) var lockRequests: Int64 = 0
     /// The current rows that are not newer than the first mark.
     var settledBytes: Int64 = 0
-    /// The value of ``written`` at the scan.
+    /// The value of ``written`` at the measurement.
     var measuredWritten: Int64 = 0
     /// Oldest first. Only the first one is older than the retained history.
     var marks: [Mark] = []
@@ -51,7 +51,7 @@ package struct NamespaceUsage: Hashable, Sendable {
 
     package var keyBytes: Int64 { liveBytes - leaseBytes - lockBytes }
 
-    /// Past versions, and the rows that were written since the scan.
+    /// Past versions, and the rows that were written since the measurement.
     package var historyBytes: Int64 { bytes - liveBytes }
 
     /// The size that counts towards ``Namespace/outcomeQuotaBytes``, including history.
@@ -59,32 +59,34 @@ package struct NamespaceUsage: Hashable, Sendable {
         max(outcomes.liveBytes, outcomes.settledBytes + outcomes.written - (marks.first?.writtenOutcomes ?? 0))
     }
 
-    /// Adds a row of the scan. The marks must be set.
-    mutating func count(_ item: EntryPage.Entry, of table: NamespaceKeys.Table?, level: FeatureLevel) {
-        let bytes = Int64(item.key.count - NamespaceKeys.headerBytes + item.entry.storedBytes + Self.rowBytes)
-        let settled = item.entry.version <= marks[0].timestamp ? bytes : 0
-        if table == .transactions, level >= .outcomeQuotas {
-            outcomes.liveBytes += bytes
-            outcomes.settledBytes += settled
-            return
+    /// The times that can become the first mark of the next measurement.
+    var boundaries: [Timestamp] { marks.map(\.timestamp) + [measuredAt] }
+
+    /// Sets the sizes of the current rows. The first mark must be one of the boundaries.
+    mutating func count(_ sizes: TableSizes, level: FeatureLevel) {
+        func rows(_ table: NamespaceKeys.Table) -> Int64 { Int64(sizes.size(ofTable: table.rawValue).keys) }
+        func bytes(_ tables: [NamespaceKeys.Table], upTo boundary: Timestamp = .max) -> Int64 {
+            tables.reduce(0) { sum, table in
+                let size = sizes.size(ofTable: table.rawValue, upTo: boundary)
+                let overhead = size.keys * (Self.rowBytes - NamespaceKeys.headerBytes)
+                return sum + Int64(size.keyBytes + size.valueBytes + overhead)
+            }
         }
-        liveBytes += bytes
-        settledBytes += settled
-        if table == .leases { leases += 1 }
-        switch table {
-        case .data: keys += 1
-        case .locks:
-            lockRequests += 1
-            lockBytes += bytes
-        case .leases, .expiries, .attachments, .attachmentCounts, .marks, .leaseCount: leaseBytes += bytes
-        default: break
-        }
+        let outcomeTables: [NamespaceKeys.Table] = level >= .outcomeQuotas ? [.transactions] : []
+        let dataTables = NamespaceKeys.Table.allCases.filter { !outcomeTables.contains($0) }
+        (keys, leases, lockRequests) = (rows(.data), rows(.leases), rows(.locks))
+        liveBytes = bytes(dataTables)
+        settledBytes = bytes(dataTables, upTo: marks[0].timestamp)
+        leaseBytes = bytes([.leases, .expiries, .attachments, .attachmentCounts, .marks, .leaseCount])
+        lockBytes = bytes([.locks])
+        outcomes.liveBytes = bytes(outcomeTables)
+        outcomes.settledBytes = bytes(outcomeTables, upTo: marks[0].timestamp)
     }
 
-    /// Completes the marks that were made at the time of a scan.
-    mutating func markOutcomes(of scan: NamespaceUsage) {
-        for index in marks.indices where marks[index].timestamp == scan.measuredAt {
-            marks[index].writtenOutcomes = scan.outcomes.measuredWritten
+    /// Completes the marks that were made at the time of a measurement.
+    mutating func markOutcomes(of measurement: NamespaceUsage) {
+        for index in marks.indices where marks[index].timestamp == measurement.measuredAt {
+            marks[index].writtenOutcomes = measurement.outcomes.measuredWritten
         }
     }
 
@@ -96,7 +98,7 @@ package struct NamespaceUsage: Hashable, Sendable {
             sizes += [compacted.written, compacted.bytes]
         }
         let marks = marks.flatMap { $0.timestamp.rawValue.bytes + UInt64($0.written).bytes }
-        return Row([measuredAt.rawValue] + sizes.map { UInt64($0) }, marks).encoded
+        return Row([measuredAt.rawValue] + sizes.map { UInt64(clamping: $0) }, marks).encoded
     }
 }
 

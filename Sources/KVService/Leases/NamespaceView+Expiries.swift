@@ -1,0 +1,34 @@
+internal import KVStore
+
+/// Making keys end with a TTL.
+extension NamespaceView {
+    func setExpiry(of row: [UInt8], seconds: Int64, in transaction: Transaction) async throws {
+        // Cluster time runs up to a tenth fast while it catches up with the clocks.
+        let margin = Duration.seconds(1) + min(.seconds(seconds) / 9, .seconds(60))
+        let due = try await transaction.startTimestamp().advanced(by: .seconds(seconds) + margin).rawValue.bytes
+        let name = row[NamespaceKeys.headerBytes...]
+        transaction.put([], at: layout.key(.expiries, due + name))
+        transaction.put(transaction.level >= .datedMarks ? due : [], at: layout.key(.marks, name))
+    }
+
+    /// Removes the earlier expiries of keys that get a new TTL. Call it after the transaction's other operations.
+    ///
+    /// The commit outdates every earlier expiry of these keys, so the read needs no validation, and concurrent puts do
+    /// not conflict. The ``ExpirySweep`` removes those that it misses.
+    func removeExpiries(replacedBy writes: [TransactionRequest.Write], in transaction: Transaction) async throws {
+        let names = writes.compactMap { write in if case .seconds = write.lifetime { write.key } else { nil } }
+        guard !names.isEmpty, transaction.level >= .datedMarks else { return }
+        let snapshot = try await database.snapshot(at: transaction.startTimestamp())
+        let marks = try await snapshot.get(names.map { layout.key(.marks, $0) })
+        let expiries = zip(names, marks).compactMap { name, mark -> [UInt8]? in
+            guard case .bytes(let due)? = mark?.content, !due.isEmpty else { return nil }
+            return layout.key(.expiries, due + name)
+        }
+        transaction.deleteIfPossible(expiries)
+    }
+}
+
+extension FeatureLevel {
+    /// The mark of a key with a TTL holds the time of its expiry.
+    static let datedMarks: FeatureLevel = 7
+}
