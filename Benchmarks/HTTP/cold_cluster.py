@@ -22,7 +22,7 @@ VALUE_BYTES = 2_000
 CACHED_KEYS = 2_000
 ORIGINAL = b"original"
 NOISE = random.Random(0).randbytes(4 << 20)
-LOST_QUORUM = re.compile(r"quorumLost|because it lost its quorum")
+LOST_QUORUM = re.compile(r"quorumLost")
 
 
 def key(number: int) -> str:
