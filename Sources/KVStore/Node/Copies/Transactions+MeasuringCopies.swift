@@ -1,6 +1,6 @@
 internal import Raft
 
-/// Finds the sizes of the values that a step replaces, without reading the engine on the loop.
+/// Finds the sizes of the values that a step replaces, without reading the disk on the loop.
 ///
 /// The step's latches keep those values from changing, except by concurrent puts, which were admitted as new data.
 extension Transactions {
@@ -18,6 +18,8 @@ extension Transactions {
         for use in step.draft.changes where use.mayReplaceValue {
             if let cached = loop.store.versions.latest(of: use.key, in: partition) {
                 step.count(rowBytes: cached.row.count)
+            } else if let bytes = cachedRowBytes(of: use.key, in: replica.machine, for: step) {
+                step.count(rowBytes: bytes)
             } else {
                 uncached.append(Array(use.key))
             }
@@ -29,6 +31,14 @@ extension Transactions {
         step.pendingReads = starts.count
         for start in starts {
             readSizes(of: uncached[start...].prefix(Self.keysPerRead), in: replica.machine, lane.tenant, for: step)
+        }
+    }
+
+    /// Spares small steps the pool. Returns nil if the pool must read the row.
+    private func cachedRowBytes(of key: ArraySlice<UInt8>, in machine: StateMachine, for step: CopyingStep) -> Int? {
+        guard step.draft.changes.count <= 4 * Self.keysPerRead, step.copiedBytes < 64 << 10 else { return nil }
+        return try? loop.store.cacheOnly {
+            try machine.engine.withValue(of: machine.keys.current(key)) { $0.count } ?? 0
         }
     }
 
