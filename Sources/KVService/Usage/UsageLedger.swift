@@ -28,6 +28,9 @@ struct UsageLedger {
 
     func rows(in table: NamespaceKeys.Table) -> Int { sizes.size(ofTable: table.rawValue).keys }
 
+    /// A replay cannot be resumed, and may be slower than the writers. Beyond this, a new scan takes its place.
+    private var maxReplayedPages: Int { min(200, 16 + rows(in: .data) / Self.pageEntries) }
+
     /// Adds the writes up to a snapshot. The scan goes back to the first table whose writes are no longer known.
     mutating func advance(to snapshot: Snapshot, _ layout: NamespaceKeys, _ database: Database) async throws {
         func change(in range: KeyRange) async throws -> TableSizes? {
@@ -38,7 +41,8 @@ struct UsageLedger {
                     in: counted,
                     after: timestamp,
                     through: snapshot.timestamp,
-                    boundaries: sizes.boundaries
+                    boundaries: sizes.boundaries,
+                    maxReplayedPages: maxReplayedPages
                 )
             } catch TransactionError.snapshotTooOld {
                 return nil

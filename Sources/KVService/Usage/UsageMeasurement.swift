@@ -15,6 +15,7 @@ struct UsageMeasurement {
     private let versions: [Timestamp?]
     private var ledger: UsageLedger
     private var removedRows = 0
+    private var hasSweepFailed = false
 
     private static let storedTables = [Catalog.Table.usage, .ledger]
 
@@ -44,6 +45,7 @@ struct UsageMeasurement {
         }
         try await store()
         guard level >= .sizeChanges else { return .empty }
+        if ledger.isComplete, hasSweepFailed { return .routine }
         if !ledger.isComplete || ledger.outcomes.cursor != nil { return .urgent }
         guard ledger.expiries.cursor != nil else { return .empty }
         return removedRows > 0 ? .urgent : .routine
@@ -68,6 +70,7 @@ struct UsageMeasurement {
             try await sweepOutcomes()
             if ledger.isComplete { try await sweepExpiries() }
         } catch {
+            hasSweepFailed = true
             service.report(error)
         }
     }
@@ -144,7 +147,7 @@ struct UsageMeasurement {
 /// The work that a measurement has left for the next one.
 package enum MeasurementBacklog: Sendable {
     case empty
-    /// A sweep that is finding nothing.
+    /// A sweep that is finding nothing, or has failed.
     case routine
     /// The usage is outdated or too high until it is done.
     case urgent
