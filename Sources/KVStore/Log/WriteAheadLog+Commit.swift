@@ -73,6 +73,11 @@ struct Head {
     var manifestEnd = FileHeader.bytes
     /// Sectors before this one have been written or zero-filled.
     private var filledSectors = 1
+    /// The end of the last large batch. The zeros ahead grow with the distance from it, because between large batches
+    /// they would double the bytes written and save no time.
+    private var largeBatchEnd: Int?
+
+    private static var largeBatchBytes: Int { 256 << 10 }
 
     init(number: UInt64, file: any DiskFile, manifest: any DiskFile, identity: UInt64, capacitySectors: Int) {
         self.number = number
@@ -91,8 +96,10 @@ struct Head {
         image.reserveCapacity(SectorFormat.sectors(for: payload.count) * SectorFormat.bytes)
         format.frame(payload, sequence: sequence, start: nextSector, into: &image)
         let end = nextSector + image.count / SectorFormat.bytes
+        if image.count >= Self.largeBatchBytes { largeBatchEnd = end }
         if end > filledSectors {
-            let ahead = min(capacitySectors, end + zeroAheadBytes / SectorFormat.bytes)
+            let zeroSectors = min(zeroAheadBytes / SectorFormat.bytes, largeBatchEnd.map { end - $0 } ?? .max)
+            let ahead = min(capacitySectors, end + zeroSectors)
             let zeros = [UInt8](repeating: 0, count: (ahead - end) * SectorFormat.bytes)
             if !zeros.isEmpty { try file.write(zeros, at: end * SectorFormat.bytes) }
             filledSectors = ahead

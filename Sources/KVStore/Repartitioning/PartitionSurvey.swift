@@ -36,6 +36,20 @@ extension PartitionSurvey {
 
     /// Measures a local replica. It may run on any thread.
     init(of descriptor: PartitionDescriptor, in engine: any Engine) throws(StateMachineError) {
+        let (weights, bytes) = try Self.weigh(descriptor, in: engine)
+        self.init(
+            epoch: descriptor.epoch,
+            bytes: bytes,
+            homeCut: PartitionCut.even(weights, between: .home),
+            bucketCut: PartitionCut.even(weights, between: .slice) ?? PartitionCut.even(weights, between: .bucket)
+        )
+    }
+
+    /// Returns the size of a local replica, and how it is spread over the keys.
+    static func weigh(
+        _ descriptor: PartitionDescriptor,
+        in engine: any Engine
+    ) throws(StateMachineError) -> (weights: KeyWeights, bytes: Int) {
         let (keys, range) = (PartitionKeys(descriptor.id), descriptor.range)
         var weights = KeyWeights(in: range) { Self.fileBytes(KeyRange(range.lower, $0), keys, engine) }
         var bytes = weights.total
@@ -44,12 +58,7 @@ extension PartitionSurvey {
             weights = KeyWeights(in: range, samples: found.keys)
             bytes = found.bytes
         }
-        self.init(
-            epoch: descriptor.epoch,
-            bytes: bytes,
-            homeCut: PartitionCut.even(weights, between: .home),
-            bucketCut: PartitionCut.even(weights, between: .slice) ?? PartitionCut.even(weights, between: .bucket)
-        )
+        return (weights, bytes)
     }
 
     /// Returns the engine's estimate for the rows of a range of user keys.

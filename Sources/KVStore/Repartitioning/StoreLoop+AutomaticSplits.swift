@@ -54,6 +54,8 @@ extension StoreLoop {
                 considerSize(of: own, options)
             }
         }
+        guard mayOrder else { return }
+        for leadership in transactions.led { considerAppendSplit(leadership, topology, options) }
     }
 
     /// A node serves all its partitions on one thread, so a split helps only if another node has capacity for a half.
@@ -88,7 +90,7 @@ extension StoreLoop {
         }
     }
 
-    private func orderSplit(of own: PartitionDescriptor, at cut: [UInt8]) {
+    func orderSplit(of own: PartitionDescriptor, at cut: [UInt8]) {
         orderAutomatically(changing: [own]) { [unowned self] topology throws(OrderFailure) in
             _ = try topology.order(splitting: own, at: cut, maxPartitions: options.placement?.maxPartitions ?? 0)
             topology.partitionChanges.isAutomatic = level >= .placementByLoad

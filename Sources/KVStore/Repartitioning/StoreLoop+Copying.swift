@@ -217,7 +217,20 @@ extension StoreLoop {
         let before = repartitioning.handingOver
         repartitioning.handingOver = store.partitions.filter { store.machine(of: $0)?.facts.handover != nil }
         for parent in before where !repartitioning.handingOver.contains(parent) {
-            flushEngine { [self] in if !isEnding { try? engine.reclaim(PartitionKeys(parent).range) } }
+            flushEngine { [self] in if !isEnding { reclaimReleasedRows(of: parent) } }
+        }
+    }
+
+    /// The compaction rewrites all that the parent has kept, which a few released rows are not worth.
+    private func reclaimReleasedRows(of parent: PartitionID) {
+        let keys = PartitionKeys(parent)
+        let kept = store.diskLevel < .tight ? store.machine(of: parent)?.facts.descriptor?.range : nil
+        var isWorthIt = true
+        environment.executor.perform(on: .reader) { [engine] in
+            guard let kept, let total = try? engine.fileBytes(in: keys.range) else { return }
+            isWorthIt = 4 * PartitionSurvey.fileBytes(kept, keys, engine) <= 3 * total
+        } completion: { [self] in
+            if isWorthIt, !isEnding { try? engine.reclaim(keys.range) }
         }
     }
 }

@@ -11,6 +11,7 @@ struct RepartitionLeadership {
     var nextFetch = 0
     var nextSplitCheck = 0
     var load = LoadSample()
+    var bulkWrites = BulkWrites()
 
     /// Most transactions hold their locks for a few milliseconds. One whose coordinator has died holds them for
     /// seconds, during which the partition should mostly be available.

@@ -68,6 +68,19 @@ import Testing
         }
     }
 
+    @Test func aCommitThatIsOnlyLateIsNoConflict() throws {
+        let cluster = try MeteredCluster()
+        let database = Database(cluster)
+        try cluster.run {
+            await #expect(throws: TransactionError.overloaded) {
+                _ = try await database.transact(patience: .seconds(1)) { _ -> Int in
+                    await cluster.sleep(.milliseconds(600))
+                    throw TransactionError.interrupted
+                }
+            }
+        }
+    }
+
     @Test func noLockIsTakenAfterTheDeadline() throws {
         let cluster = try MeteredCluster()
         let database = Database(cluster)

@@ -39,6 +39,26 @@ import Testing
         cluster.finish()
     }
 
+    @Test(arguments: [true, false])
+    func onlyALoadInKeyOrderIsCutAtItsEnd(isAscending: Bool) throws {
+        let cluster = ScriptedCluster(nodes: 3) { options in
+            options.clients = 0
+            options.loop.placement?.splitBytes = 7 << 20
+        }
+        let value = [UInt8](repeating: 1, count: 64 << 10)
+        for number in UInt8(0)..<88 {
+            let key = [KeySpace.operators, isAscending ? number : 100 - number]
+            let draft = TransactionDraft(changes: [.init(key: key, .put(value))])
+            let loop = try cluster.loop(1)
+            loop.commit(draft, loop.transactionAttempt(age: nil), patience: .seconds(5)) { _ in }
+            cluster.run(seconds: 0.03)
+        }
+        cluster.run(seconds: 2)
+        let starts = try cluster.loop(1).routing.descriptors.map(\.range.lower)
+        let cuts = starts.filter { $0.count == 2 && $0[0] == KeySpace.operators }
+        #expect(cuts.count == (isAscending ? 1 : 0) && cuts.allSatisfy { $0[1] >= 69 })
+    }
+
     @Test func aLargeHomeIsCutBetweenSlices() throws {
         let cluster = ScriptedCluster(nodes: 3) { options in
             options.clients = 0

@@ -21,6 +21,9 @@ struct rocksdb_readoptions_t;
 /// Makes a database read its tables through the file system that checked iterators rely on.
 void gala_options_set_checked_file_system(struct rocksdb_options_t *options);
 
+/// Makes compactions end a table of at least `min_table_bytes` where the first `prefix_bytes` of the keys change.
+void gala_options_set_table_boundaries(struct rocksdb_options_t *options, size_t prefix_bytes, size_t min_table_bytes);
+
 /// Like `rocksdb_create_iterator`, but the iterator fails for good as soon as one of its table reads has failed.
 ///
 /// The database must use the checked file system, without direct or mapped reads. `options` must not ask for readahead

@@ -36,6 +36,9 @@ extension RocksOptions {
         // A compaction frees its inputs only at its end, so its size bounds the free space that it needs.
         rocksdb_options_set_max_compaction_bytes(options, 12 * UInt64(tableFileBytes))
         rocksdb_options_set_level_compaction_dynamic_level_bytes(options, 1)
+        // A table that reached from the end of one key space into the next would overlap all rows that are appended to
+        // the first. They would be rewritten at each level rather than moved.
+        gala_options_set_table_boundaries(options, PartitionKeys.prefixBytes, tableFileBytes / 16)
         // A level-0 compaction also rewrites the overlapping part of the next level, which is nearly all of it.
         // Doubling RocksDB's default halves that cost, and a lookup checks two more filters on average.
         rocksdb_options_set_level0_file_num_compaction_trigger(options, 8)

@@ -14,6 +14,7 @@ extension Transactions {
             return respond(requester, .moved(to: loop.store.leader(of: partition), mayHappen: false))
         }
         leadership.requests += 1
+        if request.isBulkWrite { leadership.repartition.bulkWrites.note(request) }
         if leadership.repartition.load.since != nil { leadership.repartition.load.note(request) }
         if case .timestamps(let count, let clock, let hasTime, let term) = request {
             guard partition == StoreLoop.metaPartition, oracle != nil else {

@@ -1,0 +1,93 @@
+import Raft
+import TestAssertions
+import Testing
+
+@testable import KVStore
+@testable import Simulation
+
+/// Leadership and writers on disks that are busy or stalled.
+@Suite struct BusyDiskTests {
+    private let cluster = ScriptedCluster(nodes: 3) {
+        $0.clients = 0
+        $0.loop.store.raft.quiesceTicks = 200
+    }
+
+    private final class Write {
+        var result: Result<Timestamp, TransactionError>?
+
+        var isCommitted: Bool { (try? result?.get()) != nil }
+    }
+
+    private func write(_ key: [UInt8], bytes: Int = 1, at node: UInt64 = 1, seconds: Int = 5) throws -> Write {
+        let (loop, write) = (try cluster.loop(node), Write())
+        let draft = TransactionDraft(changes: [.init(key: key, .put([UInt8](repeating: 1, count: bytes)))])
+        loop.commit(draft, loop.transactionAttempt(age: nil), patience: .seconds(seconds)) { write.result = $0 }
+        return write
+    }
+
+    private func key(_ number: UInt8, inNamespace id: UInt8 = 1) -> [UInt8] {
+        [KeySpace.namespaces, 0, 0, 0, 0, 0, 0, 0, id, 0, number]
+    }
+
+    private var terms: [Term?] { cluster.world.systemPartitions.map { cluster.world.leader(of: $0)?.1.term } }
+
+    private var leader: UInt64? { cluster.world.leader(of: cluster.partition)?.0.node.rawValue }
+
+    private func setBacklogs(_ backlog: WriteBacklog) {
+        for machine in cluster.world.machines { machine.engine?.writeBacklog = backlog }
+    }
+
+    /// Leaderships are balanced by then, and the idle groups have quiesced.
+    init() { cluster.run(seconds: 5) }
+
+    @Test func slowSyncsCostNoLeadership() throws {
+        let before = terms
+        for machine in cluster.world.machines { machine.usualDiskMicroseconds = 1_000_000...2_000_000 }
+        let write = try write(key(0), seconds: 25)
+        cluster.run { write.result != nil }
+        #expect(write.isCommitted && terms == before)
+    }
+
+    @Test func fullBuffersEverywhereStopApplyingButCostNoLeadership() throws {
+        let before = terms
+        let store = try cluster.loop(1).store
+        let metaIndex = store.appliedPosition(of: StoreLoop.metaPartition)
+        setBacklogs(WriteBacklog(buffers: .reserved))
+        let (patient, hasty) = (try write(key(0), seconds: 20), try write(key(1), seconds: 1))
+        cluster.run(seconds: 8)
+        #expect(patient.result == nil && hasty.result == .failure(.unknown))
+        #expect(store.writeStallTicks > 0 && store.appliedPosition(of: StoreLoop.metaPartition) != metaIndex)
+        setBacklogs(WriteBacklog())
+        cluster.run { patient.result != nil }
+        #expect(patient.isCommitted && terms == before)
+    }
+
+    @Test(arguments: [WriteBacklog.Buffers.reserved, .full])
+    func aLeaderThatCannotApplyMakesWay(buffers: WriteBacklog.Buffers) throws {
+        let old = try #require(leader)
+        cluster[old].engine?.writeBacklog = WriteBacklog(buffers: buffers)
+        let write = try write(key(0), at: old % 3 + 1, seconds: 15)
+        cluster.run(seconds: 2.5)
+        #expect(leader == old)
+        cluster.run { write.result != nil }
+        cluster.run(seconds: 3)
+        #expect(write.isCommitted && leader != old)
+    }
+
+    @Test func onlyTheHeavyWriterWaits() throws {
+        let follower = try #require(leader) % 3 + 1
+        setBacklogs(WriteBacklog(maxBytesPerSecond: 10_000))
+        cluster.run(seconds: 0.1)
+        let heavy = try (0..<4).map { try write(key($0), bytes: 10_000, at: follower) }
+        cluster.run(seconds: 0.2)
+        let late = try write(key(9), at: follower, seconds: 1)
+        let light = try (0..<3).map { try write(key($0, inNamespace: 2)) }
+        let site = try (0..<3).map { try write([KeySpace.domain, 0, 0, $0], bytes: 5_000) }
+        cluster.run(seconds: 0.2)
+        expect((light + site).allSatisfy(\.isCommitted) && heavy.count(where: \.isCommitted) == 1)
+        cluster.run(seconds: 3.5)
+        expect(heavy.allSatisfy(\.isCommitted))
+        #expect(late.result == .failure(.overloaded))
+        expect(try cluster.get(key(9)) == nil)
+    }
+}
