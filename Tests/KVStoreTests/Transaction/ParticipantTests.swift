@@ -386,7 +386,7 @@ struct ParticipantTests {
     mutating func slowLog() {
         let (first, _) = receive(oneRound(1, putting("a")))
         _ = fetched(11, for: first)
-        let (writer, _) = receive(oneRound(2, putting("a")))
+        let (writer, _) = receive(prepareRequest(2, putting("a")))
         let (reader, _) = receive(read("a"))
         _ = confirmed(reader)
         let refusals: [Participant.Action] = [.respond(writer, .overloaded), .respond(reader, .overloaded)]
