@@ -166,7 +166,7 @@ class Cluster(peers.Gala):
             time.sleep(0.1)
 
     def galactl(self, *arguments: object, timeout: float = 300) -> str:
-        endpoints = ",".join(f"http://127.0.0.1:{self.first_port + node}" for node in self.running())
+        endpoints = ",".join(f"http://127.0.0.1:{self.port(node)}" for node in self.running())
         command = [str(self.binaries / "galactl"), *map(str, arguments), "--endpoint", endpoints]
         environment = untyped_peers.environment() | {"GALA_TOKEN": self.token}
         done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=timeout)

@@ -6,7 +6,7 @@ One namespace holds incompressible values of 2,000 bytes. Cold requests choose a
 
   load         four clients write all keys in ascending order, in transactions of 1 MB. It runs if there is no data
   gets         cached gets, then cold gets; and one client's gets of a cached key, alone and beside the cold ones
-  transaction  five transactions, each of which overwrites 900 random cold keys
+  transaction  five transactions, each of which overwrites 900 random cold keys with 1,000 bytes each
   gifts        cached gets, alone and beside one wallet gift a second
   puts         cached puts, then cold puts
   postgresql   the gets and puts on one PostgreSQL server
@@ -23,6 +23,7 @@ Exit codes: 0, measured; 1, a value was wrong, a node ended or a request kept fa
 import argparse
 import contextlib
 import dataclasses
+import http.client
 import io
 import json
 import os
@@ -34,6 +35,8 @@ import subprocess
 import sys
 import time
 import uuid
+from collections.abc import Iterator
+from contextlib import AbstractContextManager
 from typing import Any
 
 import clusters
@@ -126,7 +129,7 @@ class Measurement:
 
     def wrk(self, method: str, keys: int, seconds: int) -> Any:
         contents = self.cluster.contents
-        ports = [str(self.cluster.first_port + node) for node in self.cluster.nodes]
+        ports = [str(self.cluster.port(node)) for node in self.cluster.nodes]
         command = ["wrk", f"-t{len(ports)}", f"-c{self.options.clients}", f"-d{seconds}s", "--latency", "--timeout=60s"]
         command += ["-s", str(pathlib.Path(__file__).with_suffix(".lua")), f"http://127.0.0.1:{ports[0]}", "--"]
         command += map(str, [method, contents.api_key, keys, contents.keys // keys, self.noise_file])
@@ -134,10 +137,11 @@ class Measurement:
         output = subprocess.check_output(command, env=os.environ | {"PORTS": " ".join(ports)}, text=True)
         return untyped_throughput.Figures(output)
 
-    def rate(self, name: str, method: str, keys: int) -> float:
+    def rate(self, name: str, method: str, keys: int, beside: AbstractContextManager[None] | None = None) -> float:
         """Prints one run, and returns its successful requests a second."""
         seconds, before = self.options.seconds, self.cluster.totals()
-        figures = self.wrk(method, keys, seconds)
+        with beside or contextlib.nullcontext():
+            figures = self.wrk(method, keys, seconds)
         rate = float(figures.rate - figures.failures / seconds)
         times = f"p50 {figures.p50:.1f} ms, p99 {figures.p99:.1f} ms"
         print(f"{name}: {rate:,.0f} a second, {times}, {figures.failures} failed")
@@ -155,20 +159,37 @@ class Measurement:
                 break
         return self.rate(name, method, CACHED_KEYS)
 
-    def reading_cached_key(self) -> contextlib.AbstractContextManager[list[float]]:
-        return cold_disk.repeating(lambda: self.cluster.check(0), interval=0.05)
+    @contextlib.contextmanager
+    def reading_cached_key(self, circumstance: str) -> Iterator[None]:
+        cluster = self.cluster
+        headers = {"Authorization": f"Bearer {cluster.contents.api_key}"}
+        connections = [http.client.HTTPConnection("127.0.0.1", cluster.port(node), 60) for node in cluster.nodes]
+        failures = 0
+
+        def read() -> None:
+            nonlocal failures
+            connection = random.choice(connections)
+            connection.request("GET", f"{cold_cluster.NAMESPACE}/kv/{cold_cluster.key(0)}", headers=headers)
+            response = connection.getresponse()
+            response.read()
+            failures += response.status != 200
+
+        with cold_disk.repeating(read, interval=0.05) as durations:
+            yield
+        for connection in connections:
+            connection.close()
+        print(f"a cached key {circumstance}: {latencies(durations)}, {failures} failed")
 
     def gets(self) -> None:
         cached = self.cached_rate("cached gets", "GET")
-        with self.reading_cached_key() as alone:
+        with self.reading_cached_key("alone"):
             time.sleep(1)
         with self.cluster.disk.evicting():
             # Fills the caches with indexes and filters, as on a node that has been running for a while.
             self.wrk("GET", self.cluster.contents.keys, seconds=2)
-            with self.reading_cached_key() as beside:
-                cold = self.rate("cold gets", "GET", self.cluster.contents.keys)
+            probe = self.reading_cached_key("beside cold gets")
+            cold = self.rate("cold gets", "GET", self.cluster.contents.keys, beside=probe)
         print(f"cold gets keep {cold / cached:.0%} of the cached rate")
-        print(f"a cached key alone: {latencies(alone)}\na cached key beside cold gets: {latencies(beside)}")
 
     def puts(self) -> None:
         cached = self.cached_rate("cached puts", "PUT")
@@ -182,7 +203,7 @@ class Measurement:
         for _ in range(5):
             numbers = random.sample(range(self.cluster.contents.keys), TRANSACTION_KEYS)
             with self.cluster.disk.evicting():
-                durations.append(self.commit(cold_cluster.transaction(numbers)))
+                durations.append(self.commit(cold_cluster.transaction(numbers, cold_cluster.HALVED)))
                 # Followers apply the transaction after its response.
                 time.sleep(1)
         print(f"{TRANSACTION_KEYS} cold keys in a transaction: {', '.join(f'{each:,.0f}' for each in durations)} ms")

@@ -21,6 +21,8 @@ NAMESPACE = "/v1/namespaces/bench"
 VALUE_BYTES = 2_000
 CACHED_KEYS = 2_000
 ORIGINAL = b"original"
+# Values with this tag have half the size, so that 900 of them fit into the body of one transaction.
+HALVED = b"halfsize"
 NOISE = random.Random(0).randbytes(4 << 20)
 LOST_QUORUM = re.compile(r"quorumLost")
 
@@ -32,11 +34,13 @@ def key(number: int) -> str:
 def value(number: int, tag: bytes = ORIGINAL) -> bytes:
     """Returns a tag of eight bytes, and incompressible bytes that depend on the key. cold.lua has the same formula."""
     offset = number * 2003 % (len(NOISE) - VALUE_BYTES)
-    return tag + NOISE[offset : offset + VALUE_BYTES - len(tag)]
+    size = VALUE_BYTES // 2 if tag == HALVED else VALUE_BYTES
+    return tag + NOISE[offset : offset + size - len(tag)]
 
 
-def transaction(numbers: Iterable[int]) -> bytes:
-    writes = (b'{"key":"%b","value":"%b"}' % (key(each).encode(), base64.b64encode(value(each))) for each in numbers)
+def transaction(numbers: Iterable[int], tag: bytes = ORIGINAL) -> bytes:
+    pairs = ((key(number).encode(), base64.b64encode(value(number, tag))) for number in numbers)
+    writes = (b'{"key":"%b","value":"%b"}' % pair for pair in pairs)
     return b'{"writes":[%b]}' % b",".join(writes)
 
 
@@ -69,6 +73,13 @@ class Cluster(clusters.Cluster):
         self.caps: dict[int, list[str]] = {}
         self.contents_file = directory / "contents.json"
         self.contents = Contents(**json.loads(self.contents_file.read_text()) if self.contents_file.exists() else {})
+
+    def port(self, node: int) -> int:
+        """Each later node has replaced the third, and has its addresses."""
+        return self.first_port + min(node, clusters.REPLICAS)
+
+    def peer_address(self, node: int) -> str:
+        return super().peer_address(min(node, clusters.REPLICAS))
 
     def command(self, node: int, is_first: bool) -> list[str]:
         command = untyped_peers.Gala.command(self, node, is_first)

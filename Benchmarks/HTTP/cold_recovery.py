@@ -111,8 +111,7 @@ def replace(cluster: Cluster, load: LightLoad) -> None:
         # The order is refused while the node appears to be running.
         time.sleep(OUTAGE_SECONDS)
         files = ["--directory", cluster.directory / f"join{new}", "--security", cluster.directory / "security"]
-        addresses = ["--listen", cluster.peer_address(new), "--http", f"127.0.0.1:{cluster.first_port + new}"]
-        cluster.galactl("node", "replace", lost, *files, *addresses, "--settings", cluster.directory / "node1.json")
+        cluster.galactl("node", "replace", lost, *files, "--settings", cluster.directory / "node1.json")
         (cluster.directory / f"data{lost}").rename(cluster.directory / "scratch/lost")
         cluster.nodes.append(new)
         cluster.configure(new)

@@ -111,7 +111,7 @@ class Peer:
 
     # Asking
 
-    def port(self, node):
+    def port(self, node: int) -> int:
         return self.first_port + node
 
     def ask(self, node, method, path, body=None, headers=None, timeout=1.0):
