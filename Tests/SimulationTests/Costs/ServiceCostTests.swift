@@ -14,8 +14,6 @@ import Testing
         "leave a lock's queue": [.waiters],
         "show a lock": [.waiters],
         "list locks": [.waiters],
-        // Cursors of the last 15 seconds share one feed of the namespace, which has all its writes and their values.
-        "catch up from a recent cursor": [.valueBytes, .versions, .waiters, .otherWrites],
         // It reads the fewer of the range's keys and the writes to other keys.
         "catch up on a prefix": [.keys],
     ]
@@ -41,7 +39,7 @@ import Testing
                 // The least of three leaves out the store's periodic work, and a leader's first pass over deleted keys.
                 for round in 0..<3 {
                     try await scene.runOperations()
-                    if round == 0 { try await scene.catchUp("catch up from a recent cursor", on: "large/") }
+                    if round == 0 { try await scene.catchUp("catch up from a recent cursor", on: "large/watch") }
                 }
             }
             await scene.cluster.sleep(.seconds(16))

@@ -45,6 +45,7 @@ import Testing
             options.clients = 0
             options.loop.placement?.splitBytes = 7 << 20
             options.loop.log.segmentBytes = 1 << 20
+            options.loop.log.batchBytes = 256 << 10
         }
         let value = [UInt8](repeating: 1, count: 64 << 10)
         for number in UInt8(0)..<88 {
