@@ -175,7 +175,7 @@ extension StateMachine {
     fileprivate func bounds(around timestamp: Timestamp) throws -> CommitBounds {
         var request = ChangesRequest(range: watched, after: timestamp, through: 1_000, limit: ScanLimit())
         request.includesEveryWrite = true
-        return try #require(try commits(of: bytes(namespace), for: request))
+        return try #require(try reader.commits(of: bytes(namespace), for: request, facts))
     }
 
     fileprivate func writes(after: Timestamp) throws -> [String] {
