@@ -157,7 +157,7 @@ etcd-answers: python # compare the etcd gateway's answers with those of etcd, an
 releases: released-data released-library # check the programs built by `make test` against earlier releases
 
 released-data: python # open the data of earlier releases, and repeat their requests
-	@$(MAKE) --no-print-directory packages MORE_PACKAGES=faketime
+	@$(MAKE) --no-print-directory packages MORE_PACKAGES="curl faketime"
 	Tests/Releases/test_comparisons.py
 	Tests/Releases/check.py --skip libraries
 

@@ -15,8 +15,9 @@ import sys
 import time
 import typing
 
-from promises import backups, books, closed, homes, libraries, openapi, reimports, site, surface, symbols
+from promises import backups, books, closed, homes, libraries, openapi, queued, reimports, site, surface, symbols
 from promises.comparison import Comparison
+from promises.contents import play_all
 from promises.folder import Folder, label
 
 from harness import Failed  # isort: skip (`promises` puts it on the path)
@@ -194,7 +195,7 @@ def applies(folder, name):
     if name == "finalized":
         return folder.start.get("sameWhenFinalized", False)
     if name == "imports":
-        return folder.path.name == reimports.RELEASE
+        return folder.path.name in reimports.RELEASES
     # Only a record of additions has a continuous backup, and its books need no backfill.
     excluded = "books" if folder.has_additions else "follower"
     return name != excluded and folder.has(CHECKS[name][1])
@@ -212,6 +213,9 @@ def outcomes(folder, names, programs):
         yield SEPARATE[names[0]][0](folder, programs)
         return
     with folder.signed_in(programs) as player:
+        if folder.has_additions:
+            # While effects are held, imports wait, and a follower takes the cluster for a copy.
+            play_all(player, queued.run_effects())
         checks = [SHARED[name][0](folder, player) for name in names]
         for check in checks:
             next(check)

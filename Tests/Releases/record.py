@@ -20,9 +20,11 @@ from promises import (
     commands,
     contents,
     coverage,
+    credentials,
     leases,
-    namespace_commands,
+    orders,
     pending,
+    queued,
     starting,
     surface,
     symbols,
@@ -32,7 +34,6 @@ from promises import (
     unfinished,
 )
 from promises.accounts import PASSWORD
-from promises.actor import read_clock
 from promises.books import Books
 from promises.comparison import Comparison, Expectations
 from promises.contents import play_all
@@ -40,6 +41,7 @@ from promises.deployment import deployed
 from promises.folder import Folder, label
 from promises.player import Player
 from promises.story import Story
+from promises.treasury import USERS
 
 from harness import Failed, say, write_json  # isort: skip (`promises` puts it on the path)
 
@@ -47,11 +49,11 @@ HERE = pathlib.Path(__file__).resolve().parent
 # Cluster time never goes back. So on every day before this one, the stored data is as old as it was at the kill.
 BEGINNING = "2080-01-01 00:00:00"
 WEEK_BEFORE = "2079-12-24 00:00:00"
+LATE_JANUARY = "2080-01-20 12:00:00"
 ADMIN = {"admin.username": "admin", "admin.password": PASSWORD}
 OPERATOR_FILES = ("accounts.json", "token-keys.json")
 DIRECTIONS = ("form", "omit", "succeeds", "reread", "repeat")
 LAG_SECONDS = 5
-ADDED_USERS = ("tess", "dora")
 
 
 def prepare(deployment):
@@ -128,38 +130,42 @@ def make_data(folder, programs):
     save_start(folder, player, nodes=starting.nodes())
 
 
+def start_at(player, clock, users=()):
+    """Advances cluster time, and then runs on the host's clock, which tokens follow."""
+    deployment, logins = player.deployment, Story()
+    logins.steps = contents.log_ins(users)
+    deployment.start("--bootstrap", clock=clock)
+    play_all(player, logins)
+    deployment.cluster.stop()
+    deployment.start()
+    play_all(player, logins)
+
+
 def make_added_data(folder, programs):
     """Stores the added topics on one node. The earlier ones are in the full backup, and the rest in its checkpoints."""
     nodes = starting.single_node()
     with deployed(programs, nodes) as deployment:
         player = prepare(deployment)
-        operator = Story()
-        operator.steps = contents.log_ins(())
-        deployment.start("--bootstrap", clock=BEGINNING)
-        play_all(player, operator)
-        deployment.cluster.stop()
-        deployment.start()
-        # Tokens follow the host's clock.
-        play_all(player, operator)
+        start_at(player, WEEK_BEFORE)
         Books(player).await_backfills()
         folder.save("openapi.json.xz", deployment.send(1, "GET", "/openapi.json").expect().json)
-        repeated = play_all(player, topics.story_of(*topics.ADDED_EARLIER))
+        # Their idempotency keys have expired by the time of the kill.
+        repeated = [step for step in play_all(player, topics.story_of(*topics.ADDED_EARLIER)) if "restored" in step]
         # A clean stop writes the tables to files; what comes later is only in the log.
         deployment.cluster.stop()
-        deployment.start()
+        start_at(player, LATE_JANUARY, USERS)
         for name in ("backups", "settings"):
             (deployment.directory / name).mkdir()
         write_json(deployment.directory / "settings/node.json", {"cluster": {"id": "promises"}})
-        later, last = topics.story_of(*topics.ADDED_LATER), Story()
-        read_clock(last)
-        leases.leave_expiring(last)
+        later = topics.story_of(*topics.ADDED_LATER)
+        orders.close_month(later)
         with backups.following(player, "--settings", "settings"):
             repeated += play_all(player, later)
-        play_all(player, last)
+        queued.leave(player)
         deployment.cluster.kill()
         deployment.sandbox.kill()
         repeated.sort(key=lambda step: "restored" not in step)
-        folder.write("stored", [*contents.log_ins(ADDED_USERS), *repeated])
+        folder.write("stored", [*contents.log_ins(USERS), *repeated])
         pack(deployment.directory, folder.path / "data.tar.xz", "node1", "gateway")
         pack(deployment.directory, folder.path / "backup.tar.xz", "backups", backups.KEY_FILE)
     save_start(folder, player, nodes=nodes, additions=True, sameWhenFinalized=True)
@@ -230,10 +236,12 @@ def record_additions(folder, programs):
     make_added_data(folder, programs)
     folder.write("pending", topics.resumed())
     folder.write("routes", topics.added_routes())
-    folder.write("commands", topics.story_of(namespace_commands).steps + backups.history_commands())
+    command_lines = Story()
+    credentials.command_lines(command_lines)
+    folder.write("commands", command_lines.steps + backups.history_commands())
     restored = Story()
     leases.after_restore(restored)
-    folder.write("restore", backups.steps("backups", contents.log_ins(ADDED_USERS)) + restored.steps)
+    folder.write("restore", backups.steps("backups", contents.log_ins(USERS)) + restored.steps)
     record_responses(folder, programs)
     closed.record(folder, programs)
 

@@ -20,12 +20,14 @@ def contents(books, paths):
 def record(folder, programs):
     with folder.signed_in(programs) as player:
         books = Books(player)
-        trust, friends = ("/v1/organizations/" + player.variables[name] for name in ("saved.trust", "saved.friends"))
-        months = ((trust, NOVEMBER), (friends, DECEMBER))
-        paths = [f"{owner}/books{suffix}{month}" for owner, month in months for suffix in ("", ".csv", ".journal")]
-        for register in (friends + "/receipts", friends + "/ticket-invoices"):
-            paths += [f"{register}/{each['number']}/paper" for each in books.items("tess", register)]
-        folder.save(FILE, contents(books, paths))
+        trust = "/v1/organizations/" + player.variables["saved.trust"]
+        exports = [f"{trust}/books{suffix}" for suffix in ("", ".csv", ".journal")]
+        paths = [export + NOVEMBER for export in exports]
+        invoices = trust + "/ticket-invoices"
+        paths += [f"{invoices}/{each['number']}/paper" for each in books.items("tess", invoices)]
+        paths += [f"/v1/invoices/{each['id']}/paper" for each in books.items("tess", trust + "/invoices?year=2079")]
+        # The release books orders as unassigned, so their month is only compared with itself.
+        folder.save(FILE, contents(books, paths) | dict.fromkeys(export + DECEMBER for export in exports))
 
 
 def change_the_past(books):
@@ -46,6 +48,7 @@ def change_the_past(books):
 def breaks(folder, player):
     """Yields for the upgrade. Returns what has changed, and a description of what was compared."""
     books, recorded = Books(player), folder.read(FILE)
+    recorded |= contents(books, [path for path, text in recorded.items() if text is None])
 
     def changes(stage):
         current = contents(books, recorded)

@@ -1,34 +1,42 @@
-"""Steps for the API keys of a namespace and of an organization, and for a session that outlasts the upgrade."""
-from .actor import Actor
-from .namespaces import SHOP, issue_key, put
-from .treasury import TRUST
+"""Steps for the API keys of the cluster's services, and for the security log. vic becomes an admin.
 
-REFRESH = "POST /v1/sessions/refresh"
+Later releases log more actions, so only the entries about vic are recorded. No key is used after a restore.
+"""
+from .actor import BY_FORM, Actor
+from .commands import CONNECTION
+from .namespaces import issue_key
+
+LOG = "/v1/security-log?userId=${saved.vic}"
 
 
 def steps(story):
-    root, tess = Actor(story, "root"), Actor(story, "tess")
-    issue_key(root, "reader", ["read"], namespace="${saved.shop}", prefix="config/", expiresAt="2080-06-01T00:00:00Z")
-    issue_key(root, "leaked", ["read"], namespace="${saved.shop}")
-    root("it is revoked", "DELETE /v1/api-keys/${saved.leaked.id}")
-    crm = issue_key(tess, "crm", ["gifts:read", "gifts:record"], organizationId="${saved.trust}")
-    root.reads("/v1/api-keys?namespace=${saved.shop}")
-    tess.reads("/v1/api-keys?organizationId=${saved.trust}", "/v1/api-keys/${saved.crm.id}")
-    reader, refused = Actor(story, "saved.reader"), {"refused": True, "reread": True}
-    reader.reads(SHOP + "/kv")
-    reader("outside its prefix", f"GET {SHOP}/kv/stock", **refused)
-    reader("another namespace", "GET /v1/namespaces/${saved.patroni}/kv", **refused)
-    put(reader, "outside its scope", "config/mode", "on", **refused)
-    Actor(story, "saved.leaked")("a revoked key", f"GET {SHOP}/kv/stock", **refused)
-    crm.reads(TRUST + "/donors?prefix=true&q=oka")
-    crm("outside its scopes", f"GET {TRUST}/deposits", **refused)
-    Actor(story)("a session", REFRESH, {"refreshToken": "${tess.refresh}"}, keep={"saved.refresh": "/refreshToken"})
+    root, vic = Actor(story, "root"), Actor(story, "vic")
+    for name, scope in (("backup", "backup"), ("verify", "cluster"), ("metrics", "metrics"), ("leaked", "cluster")):
+        issue_key(root, name, [scope])
+    root("one is revoked", "DELETE /v1/api-keys/${saved.leaked.id}")
+    root("a user", "GET /v1/users/${vic}", keep={"version": "ETag", "saved.vic": "/id"})
+    root("an admin", "PUT /v1/users/${vic}/roles", {"roles": ["donor", "admin"]}, headers={"If-Match": "${version}"})
+    story.refresh("vic")
+    issue_key(vic, "script", ["cluster"])
+    Actor(story)("a wrong password", "POST /v1/sessions", {"username": "vic-${run}", "password": "wrong"}, refused=True)
+    root.reads(LOG, LOG + "&list=refusals")
 
 
 def resume(story):
-    Actor(story)("a stored session continues", REFRESH, {"refreshToken": "${saved.refresh}"})
-    crm = Actor(story, "saved.crm")
-    collection = {"eventId": "${saved.roof}", "amount": 3300, "date": "2080-01-01", "method": "cash"}
-    crm("a stored key records a gift", f"POST {TRUST}/offline-gifts", collection, "collection")
-    Actor(story, "tess")("it is revoked", "DELETE /v1/api-keys/${saved.crm.id}")
-    crm.waits("it is refused", TRUST + "/donors", {"status": 401}, refused=True)
+    def run(name, line, key, **more):
+        story.run(name, f"galactl {line} " + CONNECTION.replace("root.token", f"saved.{key}.token"), **more)
+
+    run("the stored key verifies", "verify", "verify", form=["/body/counts", "/body/currencies", "/body/at"])
+    run("the stored key makes a backup", "backup create by-key", "backup", **BY_FORM)
+    metrics = Actor(story, "saved.metrics")
+    metrics("the stored key reads the metrics", "GET /metrics")
+    metrics("outside its scope", "GET /v1/backup", refused=True)
+    Actor(story, "saved.script")("an admin's key", "GET /v1/cluster", omit=["/body"])
+    Actor(story, "saved.leaked")("a revoked key", "GET /v1/cluster", refused=True)
+    Actor(story, "root")("the cluster's keys", "GET /v1/api-keys", omit=["/body/items/*/lastUsed*"])
+
+
+def command_lines(story):
+    story.run("the security log", "galactl security-log --user vic-stored " + CONNECTION, **BY_FORM)
+    story.run("its refusals", "galactl security-log --refusals --user vic-stored " + CONNECTION)
+    story.run("a key of the cluster", "galactl api-key create monitor --scopes metrics " + CONNECTION)

@@ -7,7 +7,7 @@ import tempfile
 from harness import Cluster, Host, Node, Response, Sandbox, faketime, request, reserve_port, write_json
 from harness.transport import connect
 
-from . import cached_scrypt, texts
+from . import cached_scrypt, grpc_client, texts
 from .connections import Connections
 
 SANDBOX = "sandbox"
@@ -80,6 +80,8 @@ class Deployment:
     def send(self, node, method, path, body=None, headers=None, events=None, lines=None):
         if path.startswith("/v3/"):
             return self.call_etcd_gateway(method, path, body, headers, lines)
+        if path.startswith(grpc_client.PREFIX):
+            return grpc_client.call(self.variables["etcd"], path, body, headers, lines)
         if node == SANDBOX:
             return request(method, self.sandbox.url + path, body, headers)
         # A stream, or a body that is only announced, leaves its connection unusable.

@@ -2,6 +2,7 @@
 import csv
 import io
 import json
+import re
 import subprocess
 
 # For each media type whose content is not compared, bytes that show that the body is such a document.
@@ -17,8 +18,11 @@ MARKERS = {
 
 
 def summary(content, media_type):
-    """Whether a body is a document of its media type."""
-    return {"matchesMediaType": MARKERS[media_type.split(";")[0]] in content[:1000]}
+    """Whether a body is a document of its media type, and the ids of a calendar's events."""
+    result = {"matchesMediaType": MARKERS[media_type.split(";")[0]] in content[:1000]}
+    if media_type.startswith("text/calendar"):
+        result["uids"] = sorted(set(re.findall(r"^UID:(\S+)", content.decode(), re.MULTILINE)))
+    return result
 
 
 def text(pdf):

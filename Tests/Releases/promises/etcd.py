@@ -1,65 +1,70 @@
-"""Steps for the etcd gateway.
+"""Steps for the etcd gateway's gRPC interface, as Kubernetes uses it.
 
-Left open for later releases: the version, the revision in the header of a read, `count` under a limit, the batching of
-events, the default limit of leases, and the calls that are unimplemented.
+Left open for later releases: revisions that the namespace never had, the limits, and the calls that are unimplemented.
 """
-from . import namespaces
+from . import grpc_client, namespaces
 from .actor import Actor
 from .namespaces import encoded
 
-CONFIG, LEADER = encoded("/db/config"), encoded("/db/leader")
-ALL = {"key": encoded("/db/"), "range_end": encoded("/db0")}
+POD, EVENT, OLD = (encoded("/registry/" + name) for name in ("pod", "event", "old"))
+ALL = {"key": encoded("/registry/"), "range_end": encoded("/registry0")}
+LEASE = {"ID": "${saved.session}"}
+COMPARE_MOD_REVISION = 2
 
 
-def call(story, name, path, body, omit=("*/header/revision",), **more):
-    headers = {"Authorization": "${saved.patroni.token}"}
-    Actor(story)(name, "POST /v3/" + path, body, headers=headers, omit=list(omit), **more)
+def call(story, name, method, body, omit=("*/header/revision",), **more):
+    headers = {"token": "${saved.kube.token}"}
+    Actor(story)(name, f"POST {grpc_client.PREFIX}{method}", body, headers=headers, omit=["/headers", *omit], **more)
 
 
-def put(story, name, value, **more):
-    call(story, name, "kv/put", {"key": CONFIG, "value": encoded(value), "prev_kv": True}, omit=(), **more)
+def update(story, name, value, seen, saved):
+    """Replaces the revision `seen`, and keeps the response's revision in the variable `saved`."""
+    call(story, name, "KV/Txn", {
+        "compare": [{"key": POD, "target": COMPARE_MOD_REVISION, "mod_revision": seen}],
+        "success": [{"request_put": {"key": POD, "value": encoded(value), "prev_kv": True}}],
+        "failure": [{"request_range": {"key": POD}}],
+    }, keep={saved: "/header/revision"})
 
 
-def campaign(story, name):
-    call(story, name, "kv/txn", {
-        "compare": [{"key": LEADER, "target": "CREATE", "result": "EQUAL", "create_revision": "0"}],
-        "success": [{"request_put": {"key": LEADER, "value": encoded("db1"), "lease": "${saved.session}"}}],
-        "failure": [{"request_range": {"key": LEADER}}],
-    })
+def watch(story, name, revision):
+    request = {"create_request": {"key": POD, "start_revision": revision, "prev_kv": True}}
+    call(story, name, "Watch/Watch", request, lines=2)
 
 
 def steps(story):
-    app = namespaces.create(story, "patroni", keyMetadata=True, maxLeaseSeconds=7200)
-    call(story, "a login", "auth/authenticate", {"name": "patroni", "password": "${saved.patroni.token}"})
-    call(story, "the members", "cluster/member/list", {}, form=["/body/members"])
-    call(story, "the status", "maintenance/status", {}, omit=["*/header/revision", "/body/version"])
-    put(story, "a new key", "ttl: 30", keep={"saved.created": "/header/revision"})
-    put(story, "its second version", "ttl: 20", keep={"saved.modified": "/header/revision"})
-    call(story, "a lease", "lease/grant", {"TTL": 7200}, keep={"saved.session": "/ID"})
-    campaign(story, "the first candidate wins")
+    app = namespaces.create(story, "kube", keyMetadata=True, maxLeaseSeconds=7200)
+    update(story, "a new key", "pending", "0", "saved.created")
+    update(story, "its second version", "running", "${saved.created}", "saved.compacted")
+    call(story, "a put", "KV/Put", {"key": OLD, "value": encoded("x")}, omit=())
+    call(story, "a deletion", "KV/DeleteRange", {"key": OLD, "prev_kv": True}, omit=())
+    update(story, "its third version", "ready", "${saved.compacted}", "saved.modified")
+    call(story, "a lease", "Lease/LeaseGrant", {"TTL": 7200}, keep={"saved.session": "/ID"})
+    call(story, "its key", "KV/Put", {"key": EVENT, "value": encoded("pulled"), "lease": "${saved.session}"})
+    call(story, "a compaction", "KV/Compact", {"revision": "${saved.compacted}"})
     inspect(story)
     # A restored cluster has another id.
-    call(story, "keys with their metadata", "kv/range", ALL, omit=["/body/header"], reread=True)
-    app.reads("/v1/namespaces/${saved.patroni}/kv")
+    call(story, "keys with their metadata", "KV/Range", ALL, omit=["/body/header"], reread=True)
+    app.reads("/v1/namespaces/${saved.kube}/kv")
 
 
 def inspect(story):
-    session = {"ID": "${saved.session}"}
-    campaign(story, "a later candidate loses")
-    call(story, "a past revision", "kv/range", {"key": CONFIG, "revision": "${saved.created}"})
-    call(story, "sorted keys", "kv/range", {**ALL, "keys_only": True, "sort_order": "DESCEND", "sort_target": "MOD"})
-    call(story, "their number", "kv/range", {**ALL, "count_only": True})
-    watch = {"create_request": {"key": CONFIG, "start_revision": "${saved.modified}", "prev_kv": True}}
-    call(story, "a watch catches up", "watch", watch, lines=2)
-    call(story, "a renewal", "lease/keepalive", session)
-    call(story, "the lease's keys", "lease/timetolive", {**session, "keys": True}, form=["/body/TTL"])
-    call(story, "the leases", "lease/leases", {})
+    update(story, "a stale update fails", "lost", "${saved.created}", "revision")
+    call(story, "a compacted revision", "KV/Range", {"key": POD, "revision": "${saved.created}"}, refused=True)
+    call(story, "the oldest that remains", "KV/Range", {**ALL, "revision": "${saved.compacted}"})
+    call(story, "a page counts all keys", "KV/Range", {**ALL, "limit": 1, "keys_only": True})
+    call(story, "a compaction cannot go back", "KV/Compact", {"revision": "${saved.created}"}, refused=True)
+    watch(story, "a watch catches up", "${saved.modified}")
+    watch(story, "a compacted one is cancelled", "${saved.created}")
+    call(story, "a renewal", "Lease/LeaseKeepAlive", LEASE)
+    call(story, "the lease's keys", "Lease/LeaseTimeToLive", {**LEASE, "keys": True}, form=["/body/TTL"])
 
 
 def resume(story):
-    """Uses the stored revisions and the stored lease."""
+    """Uses the stored revisions, compaction and lease."""
     inspect(story)
-    put(story, "a third version", "ttl: 10")
-    call(story, "the lease is revoked", "lease/revoke", {"ID": "${saved.session}"})
-    call(story, "it takes no key", "kv/put", {"key": LEADER, "lease": "${saved.session}"}, refused=True)
-    call(story, "the remaining key is deleted", "kv/deleterange", {**ALL, "prev_kv": True})
+    update(story, "a fourth version", "done", "${saved.modified}", "revision")
+    call(story, "the next compaction", "KV/Compact", {"revision": "${revision}"})
+    call(story, "it applies", "KV/Range", {"key": POD, "revision": "${saved.modified}"}, refused=True)
+    call(story, "the lease is revoked", "Lease/LeaseRevoke", LEASE)
+    call(story, "it takes no key", "KV/Put", {"key": EVENT, "lease": "${saved.session}"}, refused=True)
+    call(story, "the remaining key is deleted", "KV/DeleteRange", {**ALL, "prev_kv": True})

@@ -24,10 +24,10 @@ def upload(tess, name, variable, *rows):
          headers={"Content-Type": "text/csv"}, save=variable)
 
 
-def finish(tess, variable, verb="confirm", status="done"):
+def finish(tess, variable, verb="confirm", status="done", **more):
     one = f"/v1/imports/${{{variable}}}"
-    tess(verb, f"POST {one}/{verb}")
-    tess.waits("it is " + status, one, {"/status": status})
+    tess(verb, f"POST {one}/{verb}", **more)
+    tess.waits("it is " + status, one, {"/status": status}, **more)
 
 
 def book(tess, name, variable, *rows, **answers):
@@ -55,7 +55,6 @@ def steps(story):
     book(tess, "one gets receipts", "saved.receipted", row(14, "Pia Wolf", "14.00"), certifiedElsewhere=False)
     upload(tess, "one stays a preview", "saved.preview", row(15, "Una Lind", "12.50"))
     tess.reads("/v1/imports/${saved.import}", "/v1/imports/${saved.preview}/rows", TRUST + "/imports")
-    tess.reads(f"{TRUST}/books{DECEMBER}")
     tess.reads(TRUST + "/gifts?prefix=true&q=berg", **GIFTS)
 
 
@@ -68,5 +67,4 @@ def resume(story):
     undo(tess, "saved.correction")
     undo(tess, "saved.separate")
     book(tess, "an undone row is new again", "again", row(11, "Lou Park", "11.00"))
-    tess("what remains", f"GET {TRUST}/gifts", **GIFTS)
-    tess("the books agree", f"GET {TRUST}/books{DECEMBER}")
+    tess("what remains", f"GET {TRUST}/gifts{DECEMBER}", **GIFTS)

@@ -6,7 +6,7 @@ A step is data:
     request   {"method", "path", "headers"?, "body"? or "base64"?, "announced"?, "events"? or "lines"?, "signed"?}, or
     outbox    a message that the sandbox must receive (see sandbox.py), or
     run       a command line, with "input"? and "environment"?; with "serves", a node that is stopped once it is ready
-    node      which node is asked, or "sandbox"; 1 by default. Paths below /v3 go to the etcd gateway
+    node      which node is asked, or "sandbox"; 1 by default. Paths below /v3, and gRPC methods, go to the etcd gateway
     keep      variables for later steps: {"event": "/id", "version": "ETag"}, from the body or from a header field
     find      variables for later steps: the first group of a regular expression, searched in the body
     until     the step is repeated, three minutes at most, until the answer has this: {"/status": "succeeded"};

@@ -7,9 +7,12 @@ from .books import Books
 from .imports import EXPORT, HEADER
 from .treasury import DECEMBER
 
-RELEASE = "a25f5083"
-# The jobs between a changed document and the mail server.
-MAIL_JOBS = ("receipts-update", "ticket-receipt", "receipt-mail", "invoice-mail")
+RELEASES = ("a25f5083", "acea2bb1")
+# The jobs between a change and the mail server.
+MAIL_JOBS = (
+    "receipts-update", "ticket-receipt", "receipt-mail", "invoice-mail", "meeting-fact", "meeting-fan-out",
+    "meeting-notice", "order-fact", "engagement-notification", "mail-admission", "report",
+)
 
 
 class Treasurer:

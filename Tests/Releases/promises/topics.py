@@ -4,40 +4,44 @@ from . import (
     administration,
     charities,
     commands,
-    commitments,
     credentials,
     debts,
-    dinners,
     dispatch,
     donors,
     etcd,
     guests,
     imports,
-    invoices,
     leases,
+    lifetimes,
     meetings,
     money,
     namespaces,
     notifications,
+    offline_payments,
     operations,
+    orders,
     payments,
+    queued,
     reports,
     security,
+    series,
+    statements,
     store,
     support,
     tickets,
     treasury,
-    year_end,
 )
 from .story import Story
 
 # The full backup and the split come between these two.
 EARLIER = (accounts, money, payments, tickets, notifications, store)
 LATER = (charities, guests, donors, meetings, support, dispatch, reports, security, debts, administration)
-# What `record.py --additions` records. They need none of the others. The full backup comes between these two.
-ADDED_EARLIER = (treasury, dinners, invoices, namespaces, leases)
-ADDED_LATER = (imports, commitments, year_end, etcd, credentials)
-ADDED = ADDED_EARLIER + ADDED_LATER
+# What `record.py --additions` records. They need none of the others. The end of December and the full backup come
+# between these two.
+ADDED_EARLIER = (treasury, orders)
+ADDED_LATER = (imports, offline_payments, statements, series, namespaces, leases, lifetimes, etcd, credentials)
+# Those with routes that no earlier record has. Only they run again in the check.
+ADDED_ROUTES = (offline_payments, statements, series, etcd, credentials)
 
 
 def story_of(*topics):
@@ -49,7 +53,7 @@ def story_of(*topics):
 
 def resumed():
     story = Story()
-    for topic in ADDED:
+    for topic in (queued, *ADDED_EARLIER, *ADDED_LATER):
         topic.resume(story)
     return story.steps
 
@@ -57,7 +61,9 @@ def resumed():
 def added_routes():
     story = Story()
     administration.finalize(story, nodes=[1])
-    return story.steps + story_of(*ADDED).steps
+    orders.become_platform(story)
+    treasury.found_charity(story)
+    return story.steps + story_of(*ADDED_ROUTES).steps
 
 
 def routes():

@@ -1,25 +1,24 @@
-"""Steps for a British charity's books: donor records, receipts, Gift Aid, deposits and a closed month.
+"""Steps for a British charity's books: donor records, receipts, deposits and a closed month.
 
-They create the users of the other added topics too: tess is the treasurer, and dora a donor.
+They create the users of the other added topics too: tess is the treasurer, dora a client, abe an associate, and
+vic an admin.
 """
 from .actor import Actor
-from .money import gift
-from .payments import DONATE, card
 
 TRUST = "/v1/organizations/${saved.trust}"
-AID = TRUST + "/gift-aid"
 NOVEMBER = "?from=2079-11-01&to=2079-11-30"
 DECEMBER = "?from=2079-12-01&to=2079-12-31"
-HOME = {"firstName": "Margaret", "lastName": "Okafor", "street": "2 Hill", "town": "Bath", "postalCode": "BA1 1AA"}
+USERS = ("tess", "dora", "abe", "vic")
 # Later releases suggest further pairs.
 PROFILE = {"omit": ["/body/duplicates"]}
-# The gateway reports a fee in its own time.
-GIFTS = {"omit": ["/body/items/*/fee", "/body/items/*/gatewayId"]}
+# The gateway reports a fee in its own time, and jobs number receipts in any order.
+GIFTS = {"omit": ["/body/items/*/fee", "/body/items/*/gatewayId", "/body/items/*/receiptNumber"]}
 
 
-def steps(story):
-    tess, dora = Actor(story, "tess"), Actor(story, "dora")
-    for user in (tess, dora):
+def found_charity(story):
+    tess = Actor(story, "tess")
+    for who in USERS:
+        user = Actor(story, who)
         user.signs_up()
         user.gets_link("link", "/confirm-email")
         user("the address is confirmed", "POST /v1/users/me/email/confirm", {"token": "${link}"})
@@ -27,18 +26,21 @@ def steps(story):
     tess("tax receipts", f"PUT {TRUST}/receipt-settings", {"country": "GB", "legalText": "Thank you."})
     cause = {"name": "Roof", "currency": "GBP", "organizationId": "${saved.trust}"}
     tess("its cause", "POST /v1/events", cause, save="saved.roof")
+
+
+def steps(story):
+    tess = Actor(story, "tess")
+    found_charity(story)
     donors(tess)
     receipts(tess)
     corrections(tess)
     month_end(tess)
-    gift_aid(tess, dora)
-    tess.reads(TRUST + "/receipt-settings", TRUST + "/receipts", TRUST + "/donors", TRUST + "/donors?prefix=true&q=oka")
-    tess.reads(TRUST + "/gifts", **GIFTS)
+    tess.reads(TRUST + "/receipt-settings", TRUST + "/donors?prefix=true&q=oka")
 
 
 def charity(owner, variable, name, **profile):
     path = f"/v1/organizations/${{{variable}}}"
-    owner("a charity", "POST /v1/organizations", {"name": name}, save=variable)
+    owner("a charity", "POST /v1/organizations", {"name": name}, save=variable, keep={"saved.charity": "/id"})
     Actor(owner.story, "root")("it is approved", f"POST {path}/approve")
     owner("its profile", f"PUT {path}/profile", {
         "slug": variable.removeprefix("saved.") + "-${run}", "address": "1 Mill Lane\nBath", "country": "GB",
@@ -52,8 +54,9 @@ def record_gift(tess, name, amount, date, **more):
     body = {"eventId": "${saved.roof}", "amount": amount, "date": date, "method": "cheque", "reference": name, **more}
     tess("an offline gift", f"POST {TRUST}/offline-gifts", body, name, save="saved." + name,
          keep={f"saved.{name}Donor": "/contactId"})
-    # A job would number the receipts in any order.
-    tess("its receipt", f"GET {TRUST}/gifts/${{saved.{name}}}/receipt", keep={f"saved.{name}Receipt": "/number"})
+    # Jobs number the receipts of corrections in any order.
+    tess("its receipt", f"GET {TRUST}/gifts/${{saved.{name}}}/receipt", keep={f"saved.{name}Receipt": "/number"},
+         form=["/body/number"])
 
 
 def donors(tess):
@@ -101,33 +104,9 @@ def closed_month(tess):
     tess.reads(*(f"{TRUST}/books{suffix}{NOVEMBER}" for suffix in ("", ".csv", ".journal")))
 
 
-def gift_aid(tess, dora):
-    written = {"donorId": "${saved.firstDonor}", "details": HOME, "madeOn": "2079-11-01", "from": "2079-04-06"}
-    tess("a written declaration", f"POST {AID}/declarations", written, "declaration", save="saved.declaration")
-    declaration = AID + "/declarations/${saved.declaration}"
-    tess("the donor has moved", f"PUT {declaration}/details", {**HOME, "street": "4 Vale"})
-    declared = {
-        "taxReceipt": {**HOME, "firstName": "Dora", "lastName": "Dunn", "street": "7 Brook", "postalCode": "BA2 2BB"},
-        "giftAid": {"eventId": "${saved.roof}", "covers": "all"},
-    }
-    dora("a gift with a declaration", DONATE, gift(6000, "${saved.roof}", "GBP", source=card("tok_ok"), **declared),
-         "declared", keep={"online": "/transactions/0/id"})
-    tess("its receipt", f"GET {TRUST}/gifts/${{online}}/receipt")
-    dora.waits("it is recorded", "/v1/users/me/gift-aid-declarations", {"/items/0/id": True})
-    tess("a collection is excluded", f"PUT {AID}/exclusions/${{saved.second}}")
-    tess("a claim", f"POST {AID}/claims", {}, "claim", save="saved.claim")
-    claim = AID + "/claims/${saved.claim}"
-    tess.reads(declaration, AID + "/declarations", AID + "/exclusions", AID + "/claims", claim, claim + "/schedule.csv")
-    dora.reads("/v1/users/me/gift-aid-declarations")
-
-
 def resume(story):
     """Continues the stored books."""
     tess = Actor(story, "tess")
     record_gift(tess, "late", 1500, "2079-11-28", contactId="${saved.firstDonor}")
     closed_month(tess)
-    tess("the excluded gift may be claimed", f"DELETE {AID}/exclusions/${{saved.second}}")
-    tess("no gift is claimed twice", f"GET {AID}/next-claim")
-    tess("the stored claim is paid", f"PUT {AID}/claims/${{saved.claim}}/payment",
-         {"amount": 6500, "date": "2080-01-01"})
     tess("a refund is removed", f"POST {TRUST}/offline-gifts/${{saved.refunded}}/remove-refund", {}, "unrefund")
