@@ -39,7 +39,7 @@ import Testing
     }
 
     /// Commits the drafts concurrently, and returns their errors in order.
-    private func commit(_ drafts: [TransactionDraft]) throws -> [TransactionError?] {
+    private func commit(_ drafts: [TransactionDraft], afterEachEvent: () -> Void = {}) throws -> [TransactionError?] {
         var errors = [TransactionError?](repeating: nil, count: drafts.count)
         var pending = drafts.count
         for (index, draft) in drafts.enumerated() {
@@ -49,7 +49,11 @@ import Testing
                 pending -= 1
             }
         }
-        try #require(nodes.cluster.run(milliseconds: 10_000) { pending == 0 })
+        nodes.cluster.run(milliseconds: 10_000) {
+            afterEachEvent()
+            return pending == 0
+        }
+        try #require(pending == 0)
         return errors
     }
 
@@ -138,21 +142,37 @@ import Testing
     )
     func everythingCanBeDeletedFromEachLevel(start: (level: DiskLevel, kibibytes: Int), seed: Int) throws {
         var random = SeededGenerator(seed: UInt64(start.kibibytes + seed))
+        var sizes: [Int] = []
         var batches = try [0, 1].map { partition in
-            try fill(40, in: partition) { Int.random(in: 1...Self.valueBytes, using: &random) }
+            try fill(40, in: partition) {
+                sizes.append(Int.random(in: 1...Self.valueBytes, using: &random))
+                return sizes[sizes.count - 1]
+            }
         }
+        let sizeByKey = Dictionary(uniqueKeysWithValues: zip(batches.joined().map(\.key), sizes))
+        // One value may exceed the allowance, and so may concurrent steps of up to 4 KiB, which reserve nothing.
+        var excessBytes = Self.valueBytes
         if seed == 2 { batches = [batches.joined().shuffled(using: &random)] }
         leave(kibibytes: start.kibibytes)
         #expect(nodes.loops[0].store.diskLevel == start.level)
+        var freeBytes = start.kibibytes << 10
+        // At once, because a node that has flushed its copies expects to find them in its free space.
+        func chargeCopies() {
+            let left = start.kibibytes << 10 - (nodes.loops.map(\.store.retainedBytes).max() ?? 0)
+            if left == freeBytes { return }
+            if left < freeBytes { #expect(left > nodes.loops[0].options.spentDiskBytes - excessBytes) }
+            freeBytes = left
+            nodes.leave(freeBytes)
+        }
         for _ in 0..<100 where !batches.isEmpty {
-            let errors = try commit(batches.map { TransactionDraft(changes: $0) })
+            let copied = batches.map { $0.compactMap { sizeByKey[$0.key] }.reduce(0, +) }
+            excessBytes = Self.valueBytes + copied.filter { $0 <= 4 << 10 }.reduce(0, +)
+            let errors = try commit(batches.map { TransactionDraft(changes: $0) }, afterEachEvent: chargeCopies)
             #expect(Set(errors).isSubset(of: [nil, .diskFull]))
             batches = zip(batches, errors).filter { $1 != nil }.flatMap { batch, _ in
                 let cut = Int.random(in: 1...batch.count, using: &random)
                 return [Array(batch[..<cut]), Array(batch[cut...])].filter { !$0.isEmpty }
             }
-            let freeBytes = start.kibibytes << 10 - (nodes.loops.map(\.store.retainedBytes).max() ?? 0)
-            #expect(freeBytes > nodes.loops[0].options.spentDiskBytes - 2 * Self.valueBytes)
             nodes.leave(freeBytes)
             nodes.run(seconds: 1)
         }
