@@ -1,4 +1,5 @@
 import Raft
+import SimulationTestSupport
 import TestAssertions
 import Testing
 
@@ -124,8 +125,8 @@ import Testing
 
     @Test(arguments: 0..<3 as Range<UInt64>)
     func seedsWithColdRowsPass(offset: UInt64) {
-        let run = SimulationRun.repartitioning(seed: ColdRowsMix.firstColdSeed + offset, faultSeconds: 2)
-        #expect(run.violation == nil)
+        let runner = SeedRunner("repartitioning", simulate: SimulationRun.repartitioning)
+        let run = runner.run(ColdRowsMix.firstColdSeed + offset, seconds: 2)
         #expect(run.coverage.figures.contains { $0.name == "cache misses" && $0.count > 0 })
     }
 }
