@@ -49,6 +49,7 @@ def words(name, separator):
 def known_settings():
     text = (ROOT / "Sources/Server/Configuration/SettingName.swift").read_text()
     names = set(re.findall(r'case \w+ = "([a-zA-Z.]+)"', text))
+    names |= set(re.findall(r"^ +case (\w+)$", text, re.MULTILINE))
     for file in (ROOT / "Sources/Domain").rglob("*.swift"):
         names |= set(re.findall(r'\bSetting\(\s*"([a-zA-Z.]+)"', file.read_text()))
     # A node has no option for these: only the cluster, or only the simulation, sets them.
