@@ -74,10 +74,10 @@ cat >.build/release/gala <<'PROGRAM'
 #!/usr/bin/env bash
 [ "$1" = --config ] || exit 0
 node=${2//[!0-9]/}
-if [ "${3:-}" = --bootstrap ]; then echo "$node" >>begun; fi
+if [[ " $* " == *" --bootstrap "* ]]; then echo "$node" >>begun; fi
 if [ "$node" = 3 ]; then exit 2; fi
 mkdir -p "var/node$node"
-if [ "${3:-}" = --bootstrap ]; then echo '{"message":"a new cluster begins"}'; fi
+if [[ " $* " == *" --bootstrap "* ]]; then echo '{"message":"a new cluster begins"}'; fi
 PROGRAM
 printf '#!/bin/sh\n' >.build/release/galactl
 chmod +x .build/release/gala .build/release/galactl
