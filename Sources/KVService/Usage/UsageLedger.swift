@@ -1,6 +1,6 @@
 internal import KVStore
 
-/// What one measurement of a namespace leaves for the next. It is stored from feature level 7 on.
+/// A namespace's accounting state between measurements. It is stored from feature level 7 on.
 ///
 ///     keys and locks │ leases, expiries, outcomes
 ///     ◀── counted ──▶▲◀──── not counted yet ────▶

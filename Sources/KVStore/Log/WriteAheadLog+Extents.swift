@@ -27,7 +27,7 @@ struct LogExtents {
 }
 
 extension WriteAheadLog {
-    /// Returns what ``read(_:from:maxBytes:)`` would read, except from the newest segment, which was just written.
+    /// Returns the byte ranges of a ``read(_:from:maxBytes:)``, except in the newest segment, which is likely cached.
     func oldExtents(of group: PartitionID, from: LogIndex, maxBytes: Int) -> [LogExtents] {
         guard let state = groups[group]?.state, from > state.summary.base.index else { return [] }
         var extents: [LogExtents] = []

@@ -6,7 +6,7 @@ struct CollectionBatch {
     var from: [UInt8]
     let limit: Int
 
-    /// What applying the batch changes.
+    /// The batch's deletions, and the resulting metadata.
     struct Plan {
         var facts: PartitionMetadata
         var collector: GarbageCollector

@@ -2,7 +2,7 @@
 struct CopySpace: Hashable, Sendable {
     /// How much more its replicas may copy. Negative once they have exceeded the limit.
     var allowedBytes: Int
-    /// What the node has reserved as a leader. It counts against every disk, wherever the replicas are.
+    /// The node's reservations as a leader. They count against every disk, wherever the replicas are.
     var reservedBytes = 0
 
     var encoded: [UInt8] {

@@ -1,6 +1,6 @@
 internal import Raft
 
-/// What this node knows of the ``CopySpace`` of all nodes.
+/// This node's view of the ``CopySpace`` of all nodes.
 extension StoreLoop {
     /// Returns nil for a node that has not measured or reported its disk, which counts as having space.
     func copySpace(of other: NodeID) -> CopySpace? {

@@ -1,7 +1,7 @@
 internal import DequeModule
 internal import Raft
 
-/// What the read pool is warming for one replica.
+/// The progress of one replica's prefetches.
 struct PrefetchState {
     /// The number of unfinished prefetches of each entry. Never iterated.
     fileprivate var unfinished: [LogIndex: Int] = [:]
@@ -91,7 +91,7 @@ extension Store {
         (try? DecodedEntry(entry)).map { EntryReads(of: $0, in: replica.machine) }
     }
 
-    /// Returns false if the pool has too many reads to take those that nobody waits for yet.
+    /// Returns false if the entry cannot be decoded, or its lane is full.
     private func prefetchAhead(_ entry: Entry, of replica: Replica) -> Bool {
         guard let reads = reads(of: entry, in: replica),
             readPool?.hasCapacity(in: ReadLane(reads.tenant, .prefetch)) == true

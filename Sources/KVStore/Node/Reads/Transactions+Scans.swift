@@ -5,7 +5,7 @@ struct PendingScan {
     let range: KeyRange
     let timestamp: Timestamp
     let limit: ScanLimit
-    /// What has been found so far. It may be nothing, and its `next` need not be a key.
+    /// The partial result. It may be empty, and its `next` need not be a key.
     var page: EntryPage
 
     fileprivate var lane: ReadLane {

@@ -1,6 +1,6 @@
 internal import Raft
 
-/// What applying an entry will probably read from the engine. It is only a hint for prefetching.
+/// An entry's predicted read set. It is only a hint for prefetching.
 struct EntryReads {
     /// Engine keys.
     private(set) var rows: [[UInt8]] = []
