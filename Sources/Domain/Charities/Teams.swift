@@ -97,6 +97,7 @@ package struct Teams: Sendable {
             try await services.requireOwner(of: id, actor, txn)
             let key = TeamInvitation.keys(of: id).appending(invitation)
             guard let found = try await txn.record(TeamInvitation.self, at: key)?.record else { return }
+            txn.allowDiskReserve()
             try await txn.remove(found)
             try await services.recordActivity(
                 .withdrawn,

@@ -115,6 +115,7 @@ public struct Organizations: Sendable {
             }
             let action: SensitiveAction = isRequired ? .secondFactorRequired : .secondFactorWaived
             try await services.recordSensitive(action, by: actor.user, for: id, in: transaction)
+            if isRequired { transaction.allowDiskReserve() }
             organization.requiresSecondFactor = isRequired
             transaction.put(organization, at: .organization(id))
         }
@@ -169,6 +170,7 @@ public struct Organizations: Sendable {
             if let known = members.first(where: { $0.user == user }) {
                 if role != .owner { try Self.requireOtherOwner(than: user, members) }
                 try await announce(RoleChanged(known, to: role, by: actor.user), among: members, transaction)
+                if role < known.role { transaction.allowDiskReserve() }
                 var changed = known
                 changed.role = role
                 return try await save(changed, replacing: known, transaction)
@@ -206,6 +208,7 @@ public struct Organizations: Sendable {
             } else {
                 try await log(.memberRemoved, of: user, in: id, actor, transaction)
             }
+            transaction.allowDiskReserve()
             try await transaction.remove(member)
         }
     }
