@@ -92,6 +92,9 @@ struct SignInPages: PageGroup {
     }
 
     private func enter(_ session: Sessions.Session, as name: String, _ call: PageCall) async throws -> PageReply {
+        if InterruptedRequest.isCarried(by: call.form), !session.needsSecondFactor {
+            return try await sessions.continuation(of: call, starting: session, as: name)
+        }
         let path = session.needsSecondFactor ? SecondFactorPages.path : URLText.local(call.form.text("next"))
         return try await sessions.redirect(to: path, starting: session, as: name, call.request)
     }

@@ -8,8 +8,6 @@ internal import Hummingbird
 /// The login replaces the session, so a copy of the old cookie gains nothing from it.
 package struct LoginConfirmation: Sendable {
     private static let path = "/sign-in/confirm"
-    /// Leaves room for the login's own fields within the size limit of a form.
-    private static let maxCarriedBytes = 48 << 10
 
     private let browsers: PageSessions
 
@@ -17,17 +15,9 @@ package struct LoginConfirmation: Sendable {
 
     package var route: PageRoute { PageRoute(Self.path, for: .users, show: show, send: confirm) }
 
-    /// Returns the page that interrupts a request. It carries a form's fields along, unless one is a password.
+    /// Returns the page that interrupts a request.
     func interrupting(_ call: PageCall) async throws -> PageReply {
-        var form = Form(for: call.visitor, ["next": call.request.uri.description, "attempt": call.form.attempt])
-        let fields = call.form.query(call.form.hidden.map(\.name))
-        if !call.request.isRead, call.form.text("password") == nil,
-            URLText.encoded(fields).utf8.count <= Self.maxCarriedBytes
-        {
-            form.put("post", for: "repeat")
-            form.put(fields, for: "fields")
-        }
-        return try await page(form, call, status: .forbidden)
+        try await page(InterruptedRequest.loginForm(for: call), call, status: .forbidden)
     }
 
     private struct Question { let hasSecondFactor: Bool }
@@ -45,22 +35,10 @@ package struct LoginConfirmation: Sendable {
         return try await users.accounts.secondFactor(of: user, in: nil).isActive
     }
 
-    private struct Continuation {
-        let target: String
-        let isForm: Bool
-        let fields: [FormField]
-    }
-
     @Sendable private func confirm(_ call: PageCall) async throws -> PageReply {
         let session = try await logIn(call)
         let (cookie, visitor) = try await browsers.start(session, as: call.visitor.name)
-        let view = Continuation(
-            target: URLText.local(call.form.text("next")),
-            isForm: call.form.text("repeat") != nil,
-            fields: Form(for: visitor, URLText.fields(call.form.text("fields") ?? "")).hidden
-        )
-        let form = Form(for: visitor, ["attempt": call.form.attempt])
-        var reply = PageReply.page("login-confirmed", view, title: tr("You can continue now"), form: form).uncached
+        var reply = InterruptedRequest.continuation(of: call.form, for: visitor)
         reply.cookie = cookie
         return reply
     }

@@ -143,17 +143,18 @@ package struct PageDispatcher: Sendable {
     ) async throws -> Response {
         guard !PageSessions.isCrossSite(request) else { throw Problem.crossSiteForm }
         guard let send = route.send else { throw Problem.methodNotAllowed(allowed: [.get, .head]) }
-        // Files are read only for a visitor who is signed in.
+        // Files are stored only for a visitor who is signed in.
         if route.multipartBytesLimit != nil, request.mediaType == "multipart/form-data", visitor.caller == nil {
             if let sessionError = visitor.sessionError { throw sessionError }
             let call = PageCall(
                 request: request,
                 context: context,
                 visitor: visitor,
-                form: Form(for: visitor),
+                form: Form(for: visitor, try await fieldsWithoutFiles(route, request)),
                 query: query
             )
-            return await response(.redirect("/sign-in?next=" + URLText.encoded(request.uri.path)), call)
+            let signIn = InterruptedRequest.signInPage(for: call, to: route)
+            return await response(signIn ?? .redirect("/sign-in?next=" + URLText.encoded(request.uri.path)), call)
         }
         let multipart = try await readFiles(route, request)
         defer { withExtendedLifetime(multipart) {} }
@@ -178,7 +179,8 @@ package struct PageDispatcher: Sendable {
         draft.identify(&call.form)
         let kept = route.kept.filter { !route.drafted.contains($0) }
         if guests == nil, let other = try signInRedirect(route.sending, call, keeping: kept) {
-            return draft.saving(call.form, in: await response(other, call))
+            let signIn = InterruptedRequest.signInPage(for: call, to: route)
+            return draft.saving(call.form, in: await response(signIn ?? other, call))
         }
         if let platform { try await PageScope.enterPath(of: call, platform) }
         do {
@@ -215,6 +217,14 @@ package struct PageDispatcher: Sendable {
             }
             return await response(reply, call)
         }
+    }
+
+    /// Returns the fields of a multipart form, or none if it has files or is larger than a form without files may be.
+    private func fieldsWithoutFiles(_ route: PageRoute, _ request: Request) async throws -> [String: String] {
+        guard let length = request.headers[.contentLength].flatMap({ Int($0) }), length <= Self.formBytesLimit,
+            let form = try await readFiles(route, request)?.form, form.files.isEmpty
+        else { return [:] }
+        return form.fields
     }
 
     /// Runs a handler, and asks for the password if its action needs a recent login.

@@ -132,8 +132,29 @@ package struct PageSessions: Sendable {
         as username: String,
         _ request: Request
     ) async throws -> PageReply {
-        var reply = PageReply.redirect(path)
-        reply.cookie = try await start(session, as: username).cookie
+        try await reply(starting: session, as: username, request) { _ in .redirect(path) }
+    }
+
+    /// Returns a page that sets the cookies of a new session, and offers to repeat an ``InterruptedRequest``.
+    package func continuation(
+        of call: PageCall,
+        starting session: Sessions.Session,
+        as username: String
+    ) async throws -> PageReply {
+        try await reply(starting: session, as: username, call.request) {
+            InterruptedRequest.continuation(of: call.form, for: $0)
+        }
+    }
+
+    private func reply(
+        starting session: Sessions.Session,
+        as username: String,
+        _ request: Request,
+        _ makeReply: (Visitor) -> PageReply
+    ) async throws -> PageReply {
+        let (cookie, visitor) = try await start(session, as: username)
+        var reply = makeReply(visitor)
+        reply.cookie = cookie
         if let token = session.deviceToken {
             let tokens = ([token] + deviceTokens(in: request).filter { $0 != token }).prefix(Self.maxDeviceTokens)
             reply.headers[.setCookie] =

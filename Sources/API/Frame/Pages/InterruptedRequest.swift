@@ -1,0 +1,65 @@
+internal import APIKit
+internal import HTTPTypes
+internal import Hummingbird
+
+/// A request that waits for a login. The login's forms carry it in the hidden fields `next`, `repeat` and `fields`, so
+/// its text reaches no URL or cookie. Only the user's click repeats it.
+package enum InterruptedRequest {
+    /// Leaves room for the login's own fields within the size limit of a form.
+    private static let maxCarriedBytes = 48 << 10
+    private static let passwordFields = ["password", "current", "new"]
+
+    /// Returns the form of the login. It has the submitted fields other than passwords, unless they are too long.
+    static func loginForm(for call: PageCall) -> Form {
+        var form = Form(for: call.visitor, ["next": call.request.uri.description, "attempt": call.form.attempt])
+        let fields = call.form.query(carriedNames(of: call.form))
+        if !call.request.isRead, URLText.encoded(fields).utf8.count <= maxCarriedBytes {
+            form.put(call.uploads.isEmpty ? "post" : "upload", for: "repeat")
+            form.put(fields, for: "fields")
+        }
+        return form
+    }
+
+    private static func carriedNames(of form: Form) -> [String] {
+        form.hidden.map(\.name).filter { !passwordFields.contains($0) }
+    }
+
+    package static func isCarried(by form: Form) -> Bool { form.text("repeat") != nil }
+
+    private struct SignIn {
+        let query = ""
+        let wasRestored = false
+    }
+
+    /// Returns the sign-in page for a form whose session has ended, or nil if a redirect would preserve as much.
+    static func signInPage(for call: PageCall, to route: PageRoute) -> PageReply? {
+        // Only a page that was opened in a session has a token.
+        guard call.form.text("token") != nil else { return nil }
+        let preserved = route.kept + route.drafted
+        let isPreserved = carriedNames(of: call.form).allSatisfy { name in
+            preserved.contains { Form.name(name, isLike: $0) }
+        }
+        let form = loginForm(for: call)
+        guard !isPreserved, isCarried(by: form) else { return nil }
+        return PageReply.page("sign-in", SignIn(), title: tr("Sign in"), status: .unauthorized, form: form).uncached
+    }
+
+    private struct Continuation {
+        let target: String
+        let isForm: Bool
+        let lacksFiles: Bool
+        let fields: [FormField]
+    }
+
+    /// Returns the page that offers to repeat the request of a login's form, in the visitor's new session.
+    static func continuation(of login: Form, for visitor: Visitor) -> PageReply {
+        let view = Continuation(
+            target: URLText.local(login.text("next")),
+            isForm: isCarried(by: login),
+            lacksFiles: login.text("repeat") == "upload",
+            fields: Form(for: visitor, URLText.fields(login.text("fields") ?? "")).hidden
+        )
+        let form = Form(for: visitor, ["attempt": login.attempt])
+        return PageReply.page("login-confirmed", view, title: tr("You can continue now"), form: form).uncached
+    }
+}

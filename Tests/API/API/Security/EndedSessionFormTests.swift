@@ -1,0 +1,43 @@
+import Testing
+
+@testable import APITestSupport
+
+@Suite struct EndedSessionFormTests {
+    @Test(arguments: [false, true])
+    func aLetterOutlivesItsSession(hasSecondFactor: Bool) async throws {
+        try await StaffScene.run { scene in
+            let olga = try await scene.client.user("olga")
+            let charity = try await scene.must(#"POST /organizations {"name": "Water"}"#, as: olga)
+            if hasSecondFactor { try await scene.enroll(olga) }
+            let (browser, path) = (try await scene.signIn(olga).browser, "/organizations/\(charity)/messages")
+            let letter = try await browser.open(path).form()
+            try await scene.site.advance(seconds: 86_401)
+
+            let text = "Dear friends,\n\n100% of <Wells> & more"
+            var page = try await browser.send(letter, ["subject": "Thanks", "text": text])
+            #expect(page.status == 401 && page.text.contains("Your session has ended"))
+            for password in ["wrong", olga.password] {
+                page = try await browser.send(page.form("/sign-in"), ["username": "olga", "password": password])
+            }
+            if let code = scene.code(of: olga) {
+                page = try await browser.send(page.form("/sign-in/code"), ["code": code])
+            }
+            let repeated = try page.form(path)
+            #expect(repeated.fields["text"] == text && repeated.fields["attempt"] == letter.fields["attempt"])
+            let sent = try await browser.send(repeated)
+            #expect(sent.status != 403 && sent.address.hasPrefix(path) && sent.html.contains("Thanks"))
+        }
+    }
+
+    @Test(arguments: ["password", "current", "new"])
+    func aPasswordIsNotCarried(field: String) async throws {
+        try await StaffScene.run { scene in
+            let ada = try await scene.client.user("ada")
+            let browser = try await scene.signIn(ada).browser
+            let form = try await browser.open("/me/data/delete").form()
+            browser.session = nil
+            let page = try await browser.send(form, [field: "swordfish", "note": "tuna"])
+            #expect(page.html.contains("tuna") && !page.html.contains("swordfish"))
+        }
+    }
+}
