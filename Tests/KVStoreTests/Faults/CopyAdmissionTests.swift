@@ -138,20 +138,16 @@ import Testing
     /// The engine's files are not on the simulated disks, so the test takes the uncollected copies from their space.
     @Test(
         arguments: [(DiskLevel.ample, 9_000), (.low, 4_200), (.tight, 1_200), (.reserve, 1_000), (.reserve, 800)],
-        1...2
+        1...3
     )
     func everythingCanBeDeletedFromEachLevel(start: (level: DiskLevel, kibibytes: Int), seed: Int) throws {
         var random = SeededGenerator(seed: UInt64(start.kibibytes + seed))
-        var sizes: [Int] = []
+        let (count, maxBytes) = seed == 3 ? (UInt8(120), 4 << 10) : (40, Self.valueBytes)
         var batches = try [0, 1].map { partition in
-            try fill(40, in: partition) {
-                sizes.append(Int.random(in: 1...Self.valueBytes, using: &random))
-                return sizes[sizes.count - 1]
-            }
+            try fill(count, in: partition) { Int.random(in: 1...maxBytes, using: &random) }
         }
-        let sizeByKey = Dictionary(uniqueKeysWithValues: zip(batches.joined().map(\.key), sizes))
-        // One value may exceed the allowance, and so may concurrent steps of up to 4 KiB, which reserve nothing.
-        var excessBytes = Self.valueBytes
+        let excessBytes = 2 * maxBytes
+        if seed == 3 { batches = batches.joined().map { [$0] } }
         if seed == 2 { batches = [batches.joined().shuffled(using: &random)] }
         leave(kibibytes: start.kibibytes)
         #expect(nodes.loops[0].store.diskLevel == start.level)
@@ -165,8 +161,6 @@ import Testing
             nodes.leave(freeBytes)
         }
         for _ in 0..<100 where !batches.isEmpty {
-            let copied = batches.map { $0.compactMap { sizeByKey[$0.key] }.reduce(0, +) }
-            excessBytes = Self.valueBytes + copied.filter { $0 <= 4 << 10 }.reduce(0, +)
             let errors = try commit(batches.map { TransactionDraft(changes: $0) }, afterEachEvent: chargeCopies)
             #expect(Set(errors).isSubset(of: [nil, .diskFull]))
             batches = zip(batches, errors).filter { $1 != nil }.flatMap { batch, _ in

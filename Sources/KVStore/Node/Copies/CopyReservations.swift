@@ -11,7 +11,7 @@ struct CopyReservations {
         /// Set for a prepare, whose values are copied when its intents are resolved.
         let transaction: TransactionID?
         let bytes: Int
-        /// False if `bytes` is an upper bound.
+        /// False if `bytes` is taken from the node's share, usually as an upper bound.
         let isMeasured: Bool
         /// The tick at which the local replica was found to have finished the step.
         var finishedTick: Int?

@@ -31,7 +31,11 @@ final class CopyingStep {
     }
 
     /// Whether it copies little more than it writes, as a gift or a renewal does. The disk levels suffice for those.
-    var isProportionate: Bool { copiedBytes <= draft.changes.reduce(4 << 10) { $0 + $1.writtenBytes } }
+    /// A deletion gets no margin, because it is admitted until the last of the reserve is used.
+    var isProportionate: Bool {
+        let marginBytes = draft.spaceNeed == .deletion ? 0 : 4 << 10
+        return copiedBytes <= draft.changes.reduce(marginBytes) { $0 + $1.writtenBytes }
+    }
 }
 
 extension TransactionCommand {

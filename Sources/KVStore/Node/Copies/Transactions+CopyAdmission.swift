@@ -35,17 +35,16 @@ extension Transactions {
         guard let draft = proposal.command.copyingDraft else { return propose(proposal, number, leadership) }
         let bound = draft.maxCopiedBytes
         if bound == 0 { return propose(proposal, number, leadership) }
-        if copies.reservations.unmeasuredBytes + bound <= copies.maxUnmeasuredBytes {
-            reserve(bound, isMeasured: false, for: proposal, leadership)
-            return propose(proposal, number, leadership)
-        }
+        if reserveFromShare(bound, for: proposal, leadership) { return propose(proposal, number, leadership) }
         measure(CopyingStep(proposal, number, leadership, draft))
     }
 
     func admitMeasured(_ step: CopyingStep) {
         if step.leadership.isOver { return }
         if let failure = step.failure { return refuse(step.number, failure, step.leadership) }
-        if step.isProportionate { return propose(step.proposal, step.number, step.leadership) }
+        if step.isProportionate || reserveFromShare(step.copiedBytes, for: step.proposal, step.leadership) {
+            return propose(step.proposal, step.number, step.leadership)
+        }
         step.lastTick = loop.ticks + Self.reservationWaitTicks
         copies.waiting.append(step)
         claimSpace()
@@ -90,6 +89,17 @@ extension Transactions {
         let rank = loop.peers.count { $0 < loop.node }
         step.nextTick = loop.ticks + (rank + 1) * Self.claimBackoffTicks
         copies.waiting.append(step)
+    }
+
+    /// Reserves space without a poll. Returns false if this node's share lacks it.
+    private func reserveFromShare(
+        _ bytes: Int,
+        for proposal: Participant.Proposal,
+        _ leadership: ServedPartition
+    ) -> Bool {
+        guard copies.reservations.unmeasuredBytes + bytes <= copies.maxUnmeasuredBytes else { return false }
+        reserve(bytes, isMeasured: false, for: proposal, leadership)
+        return true
     }
 
     /// Reserves space for the partition's next entry.
