@@ -100,8 +100,11 @@ extension String {
     /// Whether the string needs no escaping, which is the common case. Conservative: 0xE2 starts U+2028, but also many
     /// other characters.
     package var isPlainInJSON: Bool {
-        utf8.allSatisfy { byte in
-            byte >= 0x20 && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\") && byte != 0x7F && byte != 0xE2
+        var text = self
+        return text.withUTF8 { bytes in
+            bytes.allSatisfy { byte in
+                byte >= 0x20 && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\") && byte != 0x7F && byte != 0xE2
+            }
         }
     }
 }

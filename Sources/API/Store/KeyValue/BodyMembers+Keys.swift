@@ -20,9 +20,9 @@ extension BodyMembers {
         return try Self.checked(key, pointer("key"))
     }
 
-    static func checked(_ key: [UInt8], _ pointer: String) throws(Problem) -> [UInt8] {
+    static func checked(_ key: [UInt8], _ pointer: @autoclosure () -> String) throws(Problem) -> [UInt8] {
         guard 1...KeyValueLimits.keyBytes ~= key.count else {
-            throw .invalid(pointer: pointer, "must be from 1 to \(KeyValueLimits.keyBytes) bytes")
+            throw .invalid(pointer: pointer(), "must be from 1 to \(KeyValueLimits.keyBytes) bytes")
         }
         return key
     }

@@ -86,8 +86,9 @@ struct TransactionBody {
     }
 
     private mutating func readKeys(_ members: inout BodyMembers) throws(Problem) {
+        let listPointer = members.pointer("reads")
         for (index, value) in try list("reads", &members).enumerated() {
-            let pointer = members.pointer("reads") + "/\(index)"
+            let pointer = listPointer + "/\(index)"
             switch value {
             case .string(let text): request.reads.append(try BodyMembers.checked(Array(text.utf8), pointer))
             case .object:

@@ -1,7 +1,19 @@
 /// Base64 (RFC 4648): the standard alphabet for values, and the URL-safe alphabet for cursors and tokens.
 public enum Base64 {
-    private static let standardAlphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
-    private static let urlSafeAlphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8)
+    private struct Alphabet {
+        let letters: [UInt8]
+        /// The value of each byte, or -1, which makes its whole group negative.
+        let values: [Int8]
+
+        init(ending: String) {
+            let letters = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789\(ending)".utf8)
+            self.letters = letters
+            values = (0...UInt8.max).map { Int8(letters.firstIndex(of: $0) ?? -1) }
+        }
+    }
+
+    private static let standardAlphabet = Alphabet(ending: "+/")
+    private static let urlSafeAlphabet = Alphabet(ending: "-_")
 
     /// Encodes with the standard alphabet and padding.
     public static func encode(_ bytes: [UInt8]) -> [UInt8] {
@@ -24,12 +36,12 @@ public enum Base64 {
 
     /// Decodes unpadded URL-safe Base64. Returns nil unless the text is exactly the encoder's output.
     public static func decodeForAddresses(_ text: some StringProtocol) -> [UInt8]? {
-        decode(text, with: urlSafeAlphabet)
+        withUTF8(of: text) { decode($0, with: urlSafeAlphabet) }
     }
 
     /// Decodes unpadded standard Base64. Returns nil for any other text.
     public static func decodeWithoutPadding(_ text: some StringProtocol) -> [UInt8]? {
-        decode(text, with: standardAlphabet)
+        withUTF8(of: text) { decode($0, with: standardAlphabet) }
     }
 
     /// Encodes with the standard alphabet and no padding, the form used in password hashes.
@@ -39,12 +51,14 @@ public enum Base64 {
 
     /// Decodes padded standard Base64 (RFC 4648, section 4). Returns nil for any other text.
     public static func decodePadded(_ text: some StringProtocol) -> [UInt8]? {
-        guard text.utf8.count % 4 == 0 else { return nil }
-        let bare = text.hasSuffix("=") ? text.dropLast() : text[...]
-        return decode(bare.hasSuffix("=") ? bare.dropLast() : bare, with: standardAlphabet)
+        withUTF8(of: text) { text in
+            guard text.count % 4 == 0 else { return nil }
+            let padding = text.suffix(2).reversed().prefix { $0 == UInt8(ascii: "=") }.count
+            return decode(UnsafeBufferPointer(rebasing: text.dropLast(padding)), with: standardAlphabet)
+        }
     }
 
-    private static func encode(_ bytes: [UInt8], with alphabet: [UInt8]) -> [UInt8] {
+    private static func encode(_ bytes: [UInt8], with alphabet: Alphabet) -> [UInt8] {
         [UInt8](unsafeUninitializedCapacity: encodedLength(for: bytes.count) + 2) { text, count in
             count = bytes.withUnsafeBytes { write($0, with: alphabet, to: text) }
         }
@@ -56,48 +70,60 @@ public enum Base64 {
     /// Writes ``encodedLength(for:)`` characters to `text`, which must be large enough, and returns their count.
     private static func write(
         _ bytes: UnsafeRawBufferPointer,
-        with alphabet: [UInt8],
+        with alphabet: Alphabet,
         to text: UnsafeMutableBufferPointer<UInt8>
     ) -> Int {
         precondition(text.count >= encodedLength(for: bytes.count), "the buffer must fit the encoded text")
-        var written = 0
-        var bits: UInt32 = 0
-        var count = 0
-        for byte in bytes {
-            bits = bits << 8 | UInt32(byte)
-            count += 8
-            while count >= 6 {
-                count -= 6
-                text[written] = alphabet[Int(bits >> UInt32(count) & 63)]
-                written += 1
-            }
+        var (read, written) = (0, 0)
+        while read + 3 <= bytes.count {
+            let group = Int(bytes[read]) << 16 | Int(bytes[read + 1]) << 8 | Int(bytes[read + 2])
+            text[written] = alphabet.letters[group >> 18]
+            text[written + 1] = alphabet.letters[group >> 12 & 63]
+            text[written + 2] = alphabet.letters[group >> 6 & 63]
+            text[written + 3] = alphabet.letters[group & 63]
+            read += 3
+            written += 4
         }
-        if count > 0 {
-            text[written] = alphabet[Int(bits << UInt32(6 - count) & 63)]
-            written += 1
-        }
-        return written
+        let remaining = bytes.count - read
+        if remaining == 0 { return written }
+        let group = Int(bytes[read]) << 16 | (remaining == 2 ? Int(bytes[read + 1]) << 8 : 0)
+        for index in 0...remaining { text[written + index] = alphabet.letters[group >> (18 - 6 * index) & 63] }
+        return written + remaining + 1
     }
 
-    private static func decode(_ text: some StringProtocol, with alphabet: [UInt8]) -> [UInt8]? {
-        var values = [UInt8](repeating: 255, count: 256)
-        for (value, letter) in alphabet.enumerated() { values[Int(letter)] = UInt8(value) }
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(text.utf8.count / 4 * 3 + 2)
-        var bits: UInt32 = 0
-        var count = 0
-        for letter in text.utf8 {
-            let value = values[Int(letter)]
-            guard value != 255 else { return nil }
-            bits = bits << 6 | UInt32(value)
-            count += 6
-            if count >= 8 {
-                count -= 8
-                bytes.append(UInt8(truncatingIfNeeded: bits >> UInt32(count)))
+    /// Callers in other modules run unspecialized code, in which iterating a generic view is very slow.
+    private static func withUTF8(
+        of text: some StringProtocol,
+        _ decode: (UnsafeBufferPointer<UInt8>) -> [UInt8]?
+    ) -> [UInt8]? {
+        text.utf8.withContiguousStorageIfAvailable(decode) ?? Array(text.utf8).withUnsafeBufferPointer(decode)
+    }
+
+    private static func decode(_ text: UnsafeBufferPointer<UInt8>, with alphabet: Alphabet) -> [UInt8]? {
+        let remaining = text.count % 4
+        if remaining == 1 { return nil }
+        var isValid = true
+        let bytes = [UInt8](unsafeUninitializedCapacity: text.count * 3 / 4) { bytes, written in
+            let values = alphabet.values
+            func value(_ index: Int) -> Int { Int(values[Int(text[index])]) }
+            var (read, count, union) = (0, 0, 0)
+            while read + 4 <= text.count {
+                let group = value(read) << 18 | value(read + 1) << 12 | value(read + 2) << 6 | value(read + 3)
+                bytes[count] = UInt8(truncatingIfNeeded: group >> 16)
+                bytes[count + 1] = UInt8(truncatingIfNeeded: group >> 8)
+                bytes[count + 2] = UInt8(truncatingIfNeeded: group)
+                union |= group
+                read += 4
+                count += 3
             }
+            var last = 0
+            for index in 0..<remaining { last |= value(read + index) << (18 - 6 * index) }
+            let lastCount = max(0, remaining - 1)
+            for index in 0..<lastCount { bytes[count + index] = UInt8(truncatingIfNeeded: last >> (16 - 8 * index)) }
+            written = count + lastCount
+            // Trailing bits must be zero, so that each byte string has exactly one encoding.
+            isValid = union | last >= 0 && last & (0xFF_FFFF >> (8 * lastCount)) == 0
         }
-        // Reject a dangling character and nonzero trailing bits, so that each byte string has exactly one encoding.
-        guard count < 6, bits & ((1 << UInt32(count)) - 1) == 0 else { return nil }
-        return bytes
+        return isValid ? bytes : nil
     }
 }
