@@ -12,7 +12,7 @@ package struct Invoice: Record, Hashable {
     package let seller: OrganizationID
     package let sellerName: String
     package let buyer: UserID
-    package let buyerName: String
+    package internal(set) var buyerName: String
     package let associate: UserID
     package let paidBy: OrderPayment.Method
     package let gatewayMethod: GatewayMethod?

@@ -18,10 +18,17 @@ package struct OrderView: Hashable, Sendable {
     /// The order's code, for its requester.
     package var code: String? { role == .requester ? order.code : nil }
 
-    fileprivate init(_ order: Order, as role: Order.Role, requester: OrderParty, associate: OrderParty) {
+    fileprivate init(
+        _ order: Order,
+        as role: Order.Role,
+        showing disclosure: ClientDisclosure,
+        requester: OrderParty,
+        associate: OrderParty
+    ) {
+        var (order, requester) = (order, requester)
+        if disclosure != .everything { order.details.erase() }
+        if disclosure == .nothing { requester.name = ClientDisclosure.withheldName }
         self.order = order
-        // An associate who will not do the work has no need to know where and for whom it was.
-        if role == .associate, order.outcome == .cancelled { self.order.details.erase() }
         self.role = role
         self.requester = requester
         self.associate = associate
@@ -32,7 +39,7 @@ package struct OrderView: Hashable, Sendable {
 /// The requester or the associate of an order.
 package struct OrderParty: Hashable, Sendable {
     package let id: UserID
-    package let name: String
+    package fileprivate(set) var name: String
     /// The ratings that the user has received in this role.
     package let rating: DispatchRating
 
@@ -66,6 +73,7 @@ extension RecordView {
         return OrderView(
             order,
             as: role,
+            showing: try await clientDisclosure(of: order, to: role),
             requester: requester,
             associate: try await party(order.associate, as: .associate)
         )
@@ -88,8 +96,15 @@ extension Snapshot {
         }
         let ratings: [DispatchRating?] = try await optionalRecords(at: keys)
         let parties = zip(users, ratings).map { OrderParty($0, $1 ?? DispatchRating()) }
-        return orders.enumerated().map { index, order in
-            OrderView(order, as: role(order), requester: parties[2 * index], associate: parties[2 * index + 1])
+        let remembering = remembering()
+        var views: [OrderView] = []
+        for (index, order) in orders.enumerated() {
+            let disclosure = try await remembering.clientDisclosure(of: order, to: role(order))
+            let (requester, associate) = (parties[2 * index], parties[2 * index + 1])
+            views.append(
+                OrderView(order, as: role(order), showing: disclosure, requester: requester, associate: associate)
+            )
         }
+        return views
     }
 }

@@ -1,0 +1,31 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import KVStore
+
+/// How much a reader of an order or its invoice learns about the client. An associate's access ends with its reason.
+enum ClientDisclosure {
+    case everything
+    /// The work is over, so the place, address, recipient, skills and note are hidden.
+    case name
+    /// The associate no longer works for the organization.
+    case nothing
+
+    static let withheldName = "[withheld]"
+}
+
+extension RecordView {
+    func clientDisclosure(of order: Order, to role: Order.Role) async throws(TransactionError) -> ClientDisclosure {
+        // Removing an associate ends their ongoing order in the same commit.
+        guard role == .associate, order.endedAt != nil else { return .everything }
+        let disclosure = try await clientDisclosure(toReleased: order.associate, of: order.organization)
+        return disclosure == .name && order.releasedAt == nil ? .everything : disclosure
+    }
+
+    func clientDisclosure(
+        toReleased associate: UserID,
+        of organization: OrganizationID
+    ) async throws(TransactionError) -> ClientDisclosure {
+        if try await effectiveRole(of: associate, in: organization) ?? .member >= .manager { return .everything }
+        return try await engagement(of: associate, in: organization) == nil ? .nothing : .name
+    }
+}
