@@ -95,7 +95,12 @@ struct AttendeePages: MeetingPageGroup {
     @Sendable private func invite(_ call: PageCall) async throws -> PageReply {
         let id: MeetingID = try call.id("meeting")
         let text = call.form.text("people") ?? ""
-        let invitees = InviteeList.parse(text)
+        let list = InviteeList(text)
+        if let entry = list.ambiguous.first {
+            let advice = "Put @ before a username, or write a guest as Jo Doe <jo@example.org>."
+            throw Self.rejection(["“\(entry.prefix(80))” has no email address. \(advice)"], call)
+        }
+        let invitees = list.invitees
         guard MeetingLimits.inviteesPerRequest.contains(invitees.count) else {
             let limit = MeetingLimits.inviteesPerRequest.upperBound
             throw Self.rejection(

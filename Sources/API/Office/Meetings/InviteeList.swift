@@ -3,45 +3,99 @@ internal import DomainMeetings
 
 /// Parses the people to invite, as they are typed, or pasted from a mail program or a spreadsheet:
 ///
-///     ada@example.org, "Doe, Jo" <jo@example.org>; Gus Grey gus@example.org
+///     ada@example.org, Doe, Jo <jo@example.org>; Gus Grey gus@example.org, @dora
 ///     berta
 ///     @carl@home
 ///
-/// A word with an `@` inside is an address. Any other word, or one that begins with `@`, is a username. Nothing is
-/// validated here: the service names what it refuses.
-enum InviteeList {
-    static func parse(_ text: String) -> [MeetingInvitee] {
-        text.split(whereSeparator: \.isNewline).flatMap { entries(in: $0) }.flatMap(invitees(in:))
+/// A word with an `@` inside is an address, and one that begins with `@` is a username. In a list with addresses, any
+/// other word is a username only if it is alone on its line: a part of a name must not invite a stranger's account.
+/// Addresses and usernames are not validated here: the service names those that it refuses.
+struct InviteeList {
+    private(set) var invitees: [MeetingInvitee] = []
+    /// The entries that could be either a username or a part of a name.
+    private(set) var ambiguous: [String] = []
+
+    init(_ text: String) {
+        let lines = text.split(whereSeparator: \.isNewline).map(Self.entries(in:))
+        let hasAddresses = lines.joined().contains { !$0.addresses.isEmpty }
+        for line in lines {
+            // A tab separates the cells of a spreadsheet, whose row may lack its address.
+            let hasSeveralParts = line.count > 1 || line[0].text.contains("\t")
+            for entry in Self.joiningNames(line) {
+                if entry.isBare, hasAddresses, hasSeveralParts {
+                    ambiguous.append(entry.name)
+                } else {
+                    invitees += entry.invitees
+                }
+            }
+        }
     }
 
     /// Splits a line at the commas and semicolons outside quotation marks, which are dropped.
-    private static func entries(in line: Substring) -> [String] {
-        var (entries, isQuoted) = ([""], false)
+    private static func entries(in line: Substring) -> [Entry] {
+        var (entries, isQuoted) = ([Entry()], false)
         for character in line {
+            let last = entries.count - 1
             if "\"“”„".contains(character) {
                 isQuoted.toggle()
             } else if !isQuoted, character == "," || character == ";" {
-                entries.append("")
+                entries[last].endsWithComma = character == ","
+                entries.append(Entry())
             } else {
-                entries[entries.count - 1].append(character)
+                entries[last].text.append(character)
+                entries[last].unquoted.append(isQuoted ? " " : character)
             }
         }
         return entries
     }
 
-    private static func invitees(in entry: String) -> [MeetingInvitee] {
-        let words = entry.split { $0.isWhitespace || $0 == "<" || $0 == ">" }.map(String.init)
-        let isAddress = { (word: String) in word.contains("@") && !word.hasPrefix("@") }
-        let addresses = words.filter(isAddress).map { String($0.trimmingPrefix("mailto:")) }
+    /// Joins the two entries of `Doe, Jo <jo@example.org>`, which mail programs copy without quotation marks.
+    private static func joiningNames(_ line: [Entry]) -> [Entry] {
+        var joined: [Entry] = []
+        for var entry in line {
+            if let surname = joined.last, surname.isBare, surname.endsWithComma, entry.isUnquotedNameAndAddress {
+                entry.text = "\(joined.removeLast().name), \(entry.text)"
+            }
+            joined.append(entry)
+        }
+        return joined
+    }
+}
+
+/// The text between two separators.
+private struct Entry {
+    var text = ""
+    /// The text with its quotations blanked out.
+    var unquoted = ""
+    var endsWithComma = false
+
+    /// A quoted address beside another one is a display name, as in `"jo@old.example" <jo@new.example>`.
+    var addresses: [String] {
+        let outside = Self.words(in: unquoted).filter(Self.isAddress)
+        return (outside.isEmpty ? words.filter(Self.isAddress) : outside).map { String($0.trimmingPrefix("mailto:")) }
+    }
+
+    var name: String { words.filter { !Self.isAddress($0) }.joined(separator: " ") }
+
+    /// Whether the entry has no address, and a word that is not marked as a username.
+    var isBare: Bool { addresses.isEmpty && words.contains { !$0.hasPrefix("@") } }
+
+    var isUnquotedNameAndAddress: Bool { text == unquoted && addresses.count == 1 && !name.isEmpty }
+
+    var invitees: [MeetingInvitee] {
         guard let last = addresses.last else {
             // Several words are more likely a person's name without an address than a list of usernames.
-            if words.count > 1, !words.allSatisfy({ $0.hasPrefix("@") }) {
-                return [.user(username: words.joined(separator: " "))]
-            }
-            return words.map { .user(username: String($0.trimmingPrefix("@"))) }
+            return isBare ? [.user(username: name)] : words.map { .user(username: String($0.dropFirst())) }
         }
-        let name = words.filter { !isAddress($0) }.joined(separator: " ")
         let named = MeetingInvitee.guest(email: last, name: String((name.isEmpty ? last : name).prefix(200)).trimmed)
         return addresses.dropLast().map { .guest(email: $0, name: String($0.prefix(200))) } + [named]
     }
+
+    private var words: [String] { Self.words(in: text) }
+
+    private static func words(in text: String) -> [String] {
+        text.split { $0.isWhitespace || $0 == "<" || $0 == ">" }.map(String.init)
+    }
+
+    private static func isAddress(_ word: String) -> Bool { word.contains("@") && !word.hasPrefix("@") }
 }

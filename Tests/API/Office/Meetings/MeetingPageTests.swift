@@ -25,7 +25,7 @@ import Testing
             expect(try await ada.send(form, Self.weekly).address == attendees.address)
             let base = String(attendees.address.prefix { $0 != "?" }.dropLast("/attendees".count))
 
-            let unknown = try await ada.send(attendees.form(), ["people": "Gus Grey <gus@example.org>, nobody"])
+            let unknown = try await ada.send(attendees.form(), ["people": "Gus Grey <gus@example.org>, @nobody"])
             #expect(
                 unknown.status == 422 && unknown.text.contains("“nobody” is neither a username nor an email address")
             )
@@ -114,13 +114,13 @@ import Testing
 
     @Test func inviteesAreReadAsPeopleWriteThem() {
         let text =
-            "berta, \"Doe, Jo\" <jo@example.org>;\r\nGus Grey\tgus@example.org\n\n@carl@home\nmailto:a@b.c d@e.f\nJo Doe"
+            "berta\n\"Doe, Jo\" <jo@example.org>;\r\nGus Grey\tgus@example.org\n\n@carl@home\nmailto:a@b.c d@e.f\nJo Doe"
         let expected: [MeetingInvitee] = [
             .user(username: "berta"), .guest(email: "jo@example.org", name: "Doe, Jo"),
             .guest(email: "gus@example.org", name: "Gus Grey"), .user(username: "carl@home"),
             .guest(email: "a@b.c", name: "a@b.c"), .guest(email: "d@e.f", name: "d@e.f"), .user(username: "Jo Doe"),
         ]
-        #expect(InviteeList.parse(text) == expected)
+        #expect(InviteeList(text).invitees == expected)
 
         // Whatever precedes it on other lines, an address is found once, and never with its delimiters.
         let pieces = ["\"", ",", ";", "<", ">", "@", " ", "\n", "a", "mailto:", "\u{301}", "„"]
@@ -130,8 +130,8 @@ import Testing
                 state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
                 return pieces[Int(state >> 33) % pieces.count]
             }
-            let found = InviteeList.parse(noise.joined() + "\nZ <z@example.org>")
-            #expect(found.last == .guest(email: "z@example.org", name: "Z"), "\(noise)")
+            let found = InviteeList(noise.joined() + "\nZ <z@example.org>")
+            #expect(found.invitees.last == .guest(email: "z@example.org", name: "Z"), "\(noise)")
         }
     }
 }
