@@ -30,6 +30,17 @@ RULES = {
         r"|receiptCause\(of:|cause: MailCause\?? =|OutgoingMail\(",
         "send mail through the notifier, with the cause `.account`",
     ),
+    "assigned-role": (
+        r"\bMembership\.(self|table)|\bmemberships\(of:|\bresponsibilities\(of:"
+        r"|(?<!JSON\.)\bmembers\(of: (?!\{)"
+        # A caller's roles come from their session, which has applied the rules.
+        r"|(?<!actor)(?<!actor\?)(?<!caller)(?<!caller\?)(?<!self)(?<!Schemas)(?<![ (])\.roles\b(?!\()",
+        "decide access with `effectiveRole`, `managedOrganizations`, `staff` or `effectiveSiteRoles`",
+    ),
+    "waived-role-rule": (
+        r"\.(standingGrant|personalExport)\b|for: \.warning\b|\.upholdsGrants\(",
+        "read the role for `.access`",
+    ),
     "upload": (r"\b(largeBody|streamedBody):|\.acceptingUpload\(", "say where `quotas.charge` counts the file"),
     "bank": (r"\.bank\b", "move money to a bank with a `Payout`"),
 }
@@ -38,6 +49,8 @@ CONTEXTS = {
     "uncounted-mail": re.compile(r"[nN]otifier|MailCause|AddressMail|OutgoingMail\("),
     "bank": re.compile(r"Transfer\(|Ledger\.|LedgerAccount"),
 }
+# These rules do not apply in the folder that implements them.
+IMPLEMENTED_IN = {"assigned-role": "Sources/Domain/Accounts", "waived-role-rule": "Sources/Domain/Accounts"}
 TOKEN = re.compile(r'(#+)"""[\s\S]*?"""\1|"""[\s\S]*?"""|(#+)".*?"\2|"(?:\\.|[^"\\\n])*"|//.*|/\*[\s\S]*?\*/')
 
 Use = tuple[str, str, str]
@@ -47,16 +60,18 @@ def without_comments(source: str) -> str:
     return TOKEN.sub(lambda token: "" if token[0].startswith("/") else token[0], source)
 
 
-def uses(name: str, code: str) -> Iterator[Use]:
+def uses(path: Path, code: str) -> Iterator[Use]:
     """Yields the rule, the file's name and the line for each line that needs an exemption."""
     for rule, (pattern, _) in RULES.items():
         if rule in CONTEXTS and not CONTEXTS[rule].search(code):
+            continue
+        if rule in IMPLEMENTED_IN and path.is_relative_to(IMPLEMENTED_IN[rule]):
             continue
         search = re.compile(pattern).search
         for line in map(str.strip, code.splitlines()):
             # A template's declaration of its exemptions is checked by MailQuotaTests.
             if search(re.sub(r"\.exempt\([^)]*\)", "", line)):
-                yield rule, name, line
+                yield rule, path.name, line
 
 
 def exemptions() -> Iterator[Use]:
@@ -70,7 +85,7 @@ def exemptions() -> Iterator[Use]:
 
 
 def check_uses(sources: dict[Path, str]) -> Iterator[str]:
-    found = collections.Counter(use for path, code in sources.items() for use in uses(path.name, code))
+    found = collections.Counter(use for path, code in sources.items() for use in uses(path, code))
     listed = collections.Counter(exemptions())
     for rule, name, line in (found - listed).elements():
         yield f"{RULES[rule][1]}, or list this line in {EXEMPTIONS.name} under [{rule}] and a reason:\n{name}: {line}"
@@ -134,11 +149,17 @@ def check_patterns() -> Iterator[str]:
         "Notifier.Message(user: winner, notice: won, cause: .recipient)": ["uncounted-mail"],
         "func mail(cause: MailCause = .account(owner))": ["uncounted-mail"],
         "Notifier.Message(user: winner, notice: won, cause: .account(owner))": [],
+        "snapshot.members(of: raffle.organization)": ["assigned-role"],
+        "organizations.memberships(of: user, page)": ["assigned-role"],
+        "snapshot.user(id)?.roles.contains(.admin)": ["assigned-role"],
+        "actor.roles.handlesCases": [],
+        "snapshot.staff(of: id, atLeast: .owner, for: .warning)": ["waived-role-rule"],
+        "snapshot.staff(of: id, atLeast: .owner)": [],
         "Route(.put(path), largeBody: body)": ["upload"],
         "Transfer(id: id, from: prize, to: .platform(.bank, home))": ["bank"],
     }
     for line, rules in examples.items():
-        if [rule for rule, _, _ in uses("", without_comments(line))] != rules:
+        if [rule for rule, _, _ in uses(Path(), without_comments(line))] != rules:
             yield f"the patterns must find {rules} in: {line}"
 
 

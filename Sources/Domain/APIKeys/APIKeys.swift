@@ -112,14 +112,14 @@ package struct APIKeys: Sendable {
         guard let key = try await view.apiKey(id) else { throw DomainError.notFound }
         if actor.isAdmin { return key }
         guard let organization = key.organization,
-            try await view.presentRole(of: actor.user, in: organization) ?? .member >= .manager
+            try await view.effectiveRole(of: actor.user, in: organization) ?? .member >= .manager
         else { throw DomainError.notFound }
         return key
     }
 
     private func requireManager(of owner: APIKey.Owner?, _ actor: Actor, _ view: some RecordView) async throws {
         guard case .organization(let id) = owner else { return try actor.require(.admin) }
-        if try await view.presentRole(of: actor.user, in: id) ?? .member >= .manager { return }
+        if try await view.effectiveRole(of: actor.user, in: id) ?? .member >= .manager { return }
         guard actor.isAdmin else { throw DomainError.forbidden }
         guard try await view.displayName(of: id) != nil else { throw DomainError.notFound }
     }
@@ -199,13 +199,12 @@ extension RecordView {
     fileprivate func hasEnded(_ key: APIKey) async throws(TransactionError) -> Bool {
         guard let organization = key.organization else { return false }
         if let end = try await credentials(of: key.creator)?.keysEndedAt, key.createdAt <= end { return true }
-        let membership = try await record(Membership.self, at: .memberships(key.creator).appending(organization))
-        return membership.map { $0.record.since > key.createdAt } ?? false
+        return try await joinTime(of: key.creator, in: organization).map { $0 > key.createdAt } ?? false
     }
 
     fileprivate func creatorRole(of key: APIKey) async throws(TransactionError) -> OrganizationRole? {
         guard let organization = key.organization, try await userExists(key.creator) else { return nil }
-        return try await presentRole(of: key.creator, in: organization)
+        return try await effectiveRole(of: key.creator, in: organization, for: .standingGrant)
     }
 }
 

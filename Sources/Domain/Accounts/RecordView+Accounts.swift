@@ -49,14 +49,32 @@ extension RecordView {
         try await record(at: OrganizationProfile.key(id))?.record
     }
 
-    /// Returns all members, in the order of their ids.
+    /// Returns all members, in the order of their ids. Their roles decide no access: see `staff(of:atLeast:for:)`.
     package func members(of id: OrganizationID) async throws(TransactionError) -> [Membership] {
         try await allRecords(under: .members(id)).map(\.record)
     }
 
     /// Returns all memberships, in the order of their organizations' ids.
-    package func memberships(of user: UserID) async throws(TransactionError) -> [Membership] {
+    func memberships(of user: UserID) async throws(TransactionError) -> [Membership] {
         try await allRecords(under: .memberships(user)).map(\.record)
+    }
+
+    func membership(of user: UserID, in id: OrganizationID) async throws(TransactionError) -> Membership? {
+        try await record(at: .members(id).appending(user))?.record
+    }
+
+    /// Returns the time at which a user's present membership began.
+    package func joinTime(of user: UserID, in id: OrganizationID) async throws(TransactionError) -> Instant? {
+        try await membership(of: user, in: id)?.since
+    }
+
+    /// Returns the organizations in which a user has accepted a role, even if they cannot exercise it now. A block or a
+    /// missing second factor ends no responsibility, such as that for debts.
+    package func responsibilities(
+        of user: UserID,
+        atLeast least: OrganizationRole
+    ) async throws(TransactionError) -> [OrganizationID] {
+        try await memberships(of: user).filter { $0.role >= least && $0.addedBy == nil }.map(\.organization)
     }
 }
 

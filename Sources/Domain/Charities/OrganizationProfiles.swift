@@ -40,7 +40,7 @@ package struct OrganizationProfiles: Sendable {
     package func requireVisible(_ id: OrganizationID, to actor: Actor?) async throws {
         let snapshot = try await services.database.snapshot()
         guard actor?.isAdmin != true, try await snapshot.isSuspended(id) else { return }
-        guard let actor, try await snapshot.presentRole(of: actor.user, in: id) != nil else {
+        guard let actor, try await snapshot.effectiveRole(of: actor.user, in: id) != nil else {
             throw DomainError.notFound
         }
     }

@@ -122,7 +122,7 @@ struct OrganizerDigest: Job {
     }
 
     private func recipients(_ snapshot: Snapshot) async throws -> [UserID] {
-        let managers = try await snapshot.unblocked(snapshot.managers(of: organization))
+        let managers = try await snapshot.staff(of: organization, atLeast: .manager).map(\.user)
         let standard = try await AlertFrequency.standard(of: organization, snapshot)
         let keys = managers.map { AlertChoice.key(of: $0, organization) }
         let chosen = try zip(keys, await snapshot.entries(at: keys)).map { key, entry in

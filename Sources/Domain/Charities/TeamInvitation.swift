@@ -121,7 +121,8 @@ extension Snapshot {
     func mayMail(_ invitation: TeamInvitation) async throws -> Bool {
         if try await isHidden(invitation.organization) { return false }
         if invitation.isByAdmin { return try await !isBlocked(invitation.inviter) }
-        return try await presentRole(of: invitation.inviter, in: invitation.organization) == .owner
+        return try await effectiveRole(of: invitation.inviter, in: invitation.organization, for: .standingGrant)
+            == .owner
     }
 }
 

@@ -168,10 +168,11 @@ package struct Teams: Sendable {
         _ operators: any OperatorDirectory,
         _ view: some RecordView
     ) async throws -> Bool {
-        guard try await !view.isBlocked(user), let roles = try await view.user(user)?.roles ?? operators.roles(of: user)
-        else { return false }
+        // An erased user and a removed operator have no roles, even while their memberships remain.
+        guard try await view.userExists(user) || operators.roles(of: user) != nil else { return false }
+        let roles = try await view.effectiveSiteRoles(of: user, for: .standingGrant, operators: operators)
         if roles.contains(.admin), invitation.isByAdmin || user != invitation.inviter { return true }
-        return try await view.presentRole(of: user, in: invitation.organization) == .owner
+        return try await view.effectiveRole(of: user, in: invitation.organization, for: .standingGrant) == .owner
     }
 
     // MARK: Activity

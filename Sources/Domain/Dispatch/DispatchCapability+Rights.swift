@@ -35,8 +35,8 @@ extension DispatchCapability: RightsProvider {
         switch holder {
         case .organization(let id): return [.organization(id)]
         case .user(let id):
-            let managed = try await snapshot.memberships(of: id).filter { $0.role >= .manager }
-            return [.user(id), .organization(.personal(id))] + managed.map { .organization($0.organization) }
+            let managed = try await snapshot.responsibilities(of: id, atLeast: .manager)
+            return [.user(id), .organization(.personal(id))] + managed.map { .organization($0) }
         }
     }
 

@@ -52,7 +52,7 @@ extension Events {
         by user: UserID,
         in txn: Transaction
     ) async throws {
-        guard try await txn.presentRole(of: user, in: event.organizationID) == .owner else {
+        guard try await txn.effectiveRole(of: user, in: event.organizationID) == .owner else {
             throw DomainError(.forbidden, DomainError.forbidden.code, "Only an owner of its organization can move it.")
         }
         guard txn.level >= .sites else { throw DomainError.upgradeNotFinished }

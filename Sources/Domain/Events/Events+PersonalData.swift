@@ -6,11 +6,11 @@ extension EventsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [
         .export("events") { context in
             let (events, next) = try await context.snapshot.events(createdBy: context.user, after: context.page.after)
-            let managed = try await context.snapshot.exportableOrganizations(of: context.user)
+            let managed = try await context.snapshot.managedOrganizations(of: context.user, for: .personalExport)
             let rows = events.map { stored -> ExportValue in
                 let (event, details) = (stored.record, stored.record.details)
                 // Others may have changed everything else since the user left.
-                guard managed.contains(event.organizationID) else {
+                guard event.organizationID == .personal(context.user) || managed.contains(event.organizationID) else {
                     return [
                         "id": .init(event.id), "organizationId": .init(event.namedOrganization),
                         "createdAt": .init(event.made ?? stored.version.instant),

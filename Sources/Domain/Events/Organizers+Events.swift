@@ -15,6 +15,15 @@ extension Organizers {
         guard let organization = event.organization else { return user == event.owner }
         return try await mayOrganize(user, for: organization, in: view)
     }
+
+    package func upholdsGrants(
+        of user: UserID,
+        _ event: Event,
+        in view: some RecordView
+    ) async throws(TransactionError) -> Bool {
+        guard let organization = event.organization else { return user == event.owner }
+        return try await upholdsGrants(of: user, for: organization, in: view)
+    }
 }
 
 extension Transaction {

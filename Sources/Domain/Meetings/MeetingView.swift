@@ -16,7 +16,7 @@ package enum MeetingCaller: Hashable, Sendable {
 package struct MeetingView: Sendable {
     package enum Role: Hashable, Sendable {
         case organizer
-        /// A member of the organization who may only read.
+        /// A member of the organization who may only read, and needs an invitation for the minutes and files.
         case staff
         case attendee
     }
@@ -31,6 +31,17 @@ package struct MeetingView: Sendable {
 
     /// The occurrence that is under way or comes next, and otherwise the last one.
     package var current: MeetingOccurrence { MeetingTimetable(meeting).current(at: now) }
+
+    /// Whether the reader may see the minutes and files.
+    var showsMinutes: Bool { role == .organizer || attendee != nil }
+
+    /// Returns the view without the parts that its reader may not see. Its meeting must not be saved for such a reader.
+    func redacted() -> MeetingView {
+        guard !showsMinutes else { return self }
+        var view = self
+        (view.meeting.minutes, view.meeting.attachments) = (nil, [])
+        return view
+    }
 }
 
 extension Meetings {
@@ -59,7 +70,7 @@ extension Meetings {
                 role: role,
                 attendee: attendee,
                 now: now
-            )
+            ).redacted()
         case .token(let token):
             guard let numbers = tokens.verify("rsvp", token), numbers.count == 2 else { throw DomainError.notFound }
             return try await view(as: .attendee(AttendeeID(numbers[1]), of: MeetingID(numbers[0])), in: store, at: now)

@@ -64,7 +64,7 @@ extension Meetings {
                 if view.role == .attendee, try await remembering.isWithheld(view.meeting) { continue }
                 if items.count == page.limit { return Page(items: items, places: places, next: places.last) }
                 bytes += view.meeting.textBytes
-                if filter.matches(view, for: user), try await snapshot.finds(filter.words, in: view.meeting, &bytes) {
+                if filter.matches(view, for: user), try await snapshot.finds(filter.words, in: view, &bytes) {
                     items.append(view)
                     places.append(place)
                 }
@@ -82,8 +82,8 @@ extension Meetings {
             roles = [:]
             roles[only] = try await organizations.role(of: user, in: only, services.database.snapshot())
         } else {
-            for membership in try await services.database.snapshot().memberships(of: user) {
-                roles[membership.organization] = membership.role
+            for held in try await services.database.snapshot().effectiveRoles(of: user) {
+                roles[held.organization] = held.role
             }
         }
         return roles.mapValues { $0 >= .manager ? .organizer : .staff }
@@ -126,15 +126,17 @@ extension Snapshot {
             guard let role = roles[meeting.organization] ?? attendee.map({ _ in .attendee }) else { return nil }
             let now = timestamp.instant
             return MeetingView(meeting: meeting, version: stored.version, role: role, attendee: attendee, now: now)
+                .redacted()
         }
     }
 
-    /// Returns whether all words occur in a meeting's texts or in the notes of its occurrences.
+    /// Returns whether all words occur in the texts of a meeting and its occurrences that the reader may see.
     ///
     /// - Parameter bytes: Grows by the size of the notes that were read.
-    fileprivate func finds(_ words: String?, in meeting: Meeting, _ bytes: inout Int) async throws -> Bool {
+    fileprivate func finds(_ words: String?, in view: MeetingView, _ bytes: inout Int) async throws -> Bool {
         guard let typed = words.map(TextSearch.init) else { return true }
         if typed.matchesNothing { return false }
+        let meeting = view.meeting
         var missing = typed.words
         func search(_ texts: String?...) {
             let text = texts.compactMap(\.self).joined(separator: "\n").searchWords.joined(separator: " ")
@@ -146,7 +148,7 @@ extension Snapshot {
         while !missing.isEmpty, let page = try await cursor.nextPage() {
             for notes in page.items.map(\.record) {
                 bytes += (notes.agenda?.utf8.count ?? 0) + (notes.minutes?.utf8.count ?? 0)
-                search(notes.agenda, notes.minutes)
+                search(notes.agenda, view.showsMinutes ? notes.minutes : nil)
             }
         }
         return missing.isEmpty

@@ -50,9 +50,9 @@ extension Meetings {
         _ page: PageRequest
     ) async throws -> Page<OccurrenceView> {
         let snapshot = try await services.database.snapshot()
-        let meeting = try await view(as: caller, in: snapshot).meeting
+        let view = try await view(as: caller, in: snapshot)
         let resumed = page.after.map { Instant(milliseconds: $0.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }) }
-        let found = MeetingTimetable(meeting).occurrences(
+        let found = MeetingTimetable(view.meeting).occurrences(
             from: [from, resumed].compactMap(\.self).max(),
             to: to,
             limit: page.limit + 1
@@ -60,7 +60,7 @@ extension Meetings {
         var items: [OccurrenceView] = []
         var bytes = 0
         for occurrence in found.prefix(page.limit) where bytes < PageRequest.usualBytes {
-            let item = try await snapshot.view(of: occurrence, in: meeting)
+            let item = try await snapshot.view(of: occurrence, for: view)
             bytes += (item.agenda?.utf8.count ?? 0) + (item.minutes?.utf8.count ?? 0)
             items.append(item)
         }
@@ -78,7 +78,7 @@ extension Meetings {
         let snapshot = try await services.database.snapshot()
         let view = try await view(as: caller, in: snapshot)
         guard let found = MeetingTimetable(view.meeting).occurrence(at: local) else { throw DomainError.notFound }
-        return (view, try await snapshot.view(of: found, in: view.meeting))
+        return (view, try await snapshot.view(of: found, for: view))
     }
 
     // MARK: Changing
@@ -224,6 +224,14 @@ extension MeetingOccurrence {
 }
 
 extension RecordView {
+    fileprivate func view(
+        of occurrence: MeetingOccurrence,
+        for reader: MeetingView
+    ) async throws(TransactionError) -> OccurrenceView {
+        let whole = try await view(of: occurrence, in: reader.meeting)
+        return reader.showsMinutes ? whole : OccurrenceView(occurrence: occurrence, agenda: whole.agenda, minutes: nil)
+    }
+
     fileprivate func view(
         of occurrence: MeetingOccurrence,
         in meeting: Meeting

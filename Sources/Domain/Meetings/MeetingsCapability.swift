@@ -66,8 +66,8 @@ extension MeetingsCapability: AttachmentOwnerProvider {
         _ registry: ServiceRegistry
     ) async throws -> Bool {
         do {
-            _ = try await registry[Meetings.self].view(as: .user(actor.user, of: MeetingID(owner.id)), in: snapshot)
-            return true
+            let caller = MeetingCaller.user(actor.user, of: MeetingID(owner.id))
+            return try await registry[Meetings.self].view(as: caller, in: snapshot).showsMinutes
         } catch let error as DomainError where error == .notFound {
             return false
         }

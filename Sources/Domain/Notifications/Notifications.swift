@@ -45,6 +45,7 @@ public struct Notifications: Sendable {
         encoder: MessageEncoder,
         capabilities: [any Capability.Type],
         printing: MailPrinting = MailPrinting(),
+        policy: SecurityPolicy = SecurityPolicy(),
         isTestMode: @escaping @Sendable () async -> Bool = { false }
     ) {
         let incidents = Incidents(services)
@@ -68,6 +69,7 @@ public struct Notifications: Sendable {
             printing: printing,
             testModeNote: TestModeNote(isTestMode: isTestMode),
             organizers: organizers,
+            policy: policy,
             providers: ProviderMonitor(services, settings, incidents)
         )
         let providers = capabilities.compactMap { $0 as? any NotificationProvider.Type }

@@ -15,6 +15,7 @@ package enum NotificationsCapability: NotificationProvider {
             encoder: registry[MessageEncoder.self],
             capabilities: registry.capabilities,
             printing: registry[MailPrinting.self],
+            policy: registry[SecurityPolicy.self],
             isTestMode: testMode?.testMode(in: registry) ?? { @Sendable in false }
         )
         registry.add(notifications, jobHandlers: notifications.handlers)

@@ -160,9 +160,9 @@ extension Snapshot {
     /// Returns a user's personal organization, and those in which no other owner has accepted.
     fileprivate func organizations(dependingOn user: UserID) async throws -> [OrganizationID] {
         var found = [OrganizationID.personal(user)]
-        for membership in try await memberships(of: user) where membership.isConsentingOwner {
-            let owners = try await members(of: membership.organization).filter(\.isConsentingOwner)
-            if owners.count == 1 { found.append(membership.organization) }
+        for id in try await responsibilities(of: user, atLeast: .owner) {
+            let owners = try await members(of: id).filter(\.isConsentingOwner)
+            if owners.count == 1 { found.append(id) }
         }
         return found
     }

@@ -208,3 +208,9 @@ extension LocalDateTime {
     /// `2027-03-28 10:00`.
     var spacedText: String { description.split(separator: "T").joined(separator: " ") }
 }
+
+extension Report {
+    /// Returns whether a member may read the report without being an organizer. Its creator cannot keep access beyond
+    /// their role by naming themselves.
+    func isShared(with user: UserID) -> Bool { user != creator && recipients.contains(user) }
+}

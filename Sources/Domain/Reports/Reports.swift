@@ -116,7 +116,7 @@ package final class Reports: Sendable {
     ) async throws -> (report: Stored<Report>, isOrganizer: Bool) {
         guard let found = try await view.record(Report.self, at: ReportKeys.report(id)),
             let isOrganizer = try await isOrganizer(user, of: found.record.organization, in: view),
-            isOrganizer || found.record.recipients.contains(user)
+            isOrganizer || found.record.isShared(with: user)
         else { throw DomainError.notFound }
         return (found, isOrganizer)
     }
@@ -160,7 +160,7 @@ package final class Reports: Sendable {
         }
         if isOrganizer { return try await snapshot.page(index, under: list, page) }
         return try await page.select(
-            where: { $0.record.recipients.contains(user) },
+            where: { $0.record.isShared(with: user) },
             in: { part throws(TransactionError) in
                 try await snapshot.page(index, under: list, part)
             }

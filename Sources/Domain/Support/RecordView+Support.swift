@@ -40,17 +40,7 @@ extension RecordView {
     }
 
     func organizes(_ user: UserID, _ organization: OrganizationID) async throws -> Bool {
-        try await presentRole(of: user, in: organization) ?? .member >= .manager
-    }
-
-    /// Returns the organizations for which a user can raise cases, other than their personal one.
-    package func supportOrganizations(of user: UserID) async throws(TransactionError) -> [OrganizationID] {
-        var managed: [OrganizationID] = []
-        for membership in try await memberships(of: user) where membership.role >= .manager {
-            let id = membership.organization
-            if try await ActingLogin.current?.withholdsRole(of: user, in: id, self) != true { managed.append(id) }
-        }
-        return managed
+        try await effectiveRole(of: user, in: organization) ?? .member >= .manager
     }
 }
 

@@ -9,7 +9,12 @@ package import KVStore
 package enum SupportCapability: NotificationProvider, SettingsProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let settings = registry[ClusterSettings.self]
-        let cases = SupportCases(registry.services, settings: settings, bounces: registry[Notifications.self].bounces)
+        let cases = SupportCases(
+            registry.services,
+            settings: settings,
+            bounces: registry[Notifications.self].bounces,
+            policy: registry[SecurityPolicy.self]
+        )
         let notifier = SupportNotifier(cases: cases, notifier: Notifier(settings: registry[NotificationSettings.self]))
         let database = registry.services.database
         let handlers = [

@@ -43,7 +43,7 @@ enum SupportCaseCandidates {
                 own.append(SupportKeys.cases(from: address))
             }
             return own
-                + (try await snapshot.supportOrganizations(of: actor.user)).map(SupportKeys.cases(of:))
+                + (try await snapshot.managedOrganizations(of: actor.user)).map(SupportKeys.cases(of:))
         }
         if let organization = filter.organization { return [SupportKeys.cases(of: organization)] }
         let isActive = filter.order == .deadline || filter.statuses?.allSatisfy(\.isActive) == true

@@ -113,7 +113,9 @@ extension SupportCases {
     }
 
     func mayHandle(_ user: UserID, _ found: SupportCase, _ view: some RecordView) async throws -> Bool {
-        guard try await view.isAgent(user) else { return false }
+        guard try await view.isAgent(user, for: .access(under: policy, at: services.database.level)) else {
+            return false
+        }
         return try await !view.isRequester(user, of: found)
     }
 

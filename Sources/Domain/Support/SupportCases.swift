@@ -17,8 +17,10 @@ package final class SupportCases: Sendable {
     let settings: ClusterSettings
     let requests: Requests
     let bounces: Bounces
+    let policy: SecurityPolicy
 
-    init(_ services: Services, settings: ClusterSettings, bounces: Bounces) {
+    init(_ services: Services, settings: ClusterSettings, bounces: Bounces, policy: SecurityPolicy) {
+        self.policy = policy
         self.bounces = bounces
         self.services = services
         self.settings = settings

@@ -132,8 +132,10 @@ struct SupportNotifier: Sendable {
 
     private func eligible(_ ids: [UserID], _ found: SupportCase, _ snapshot: Snapshot) async throws -> [UserID] {
         var agents: [UserID] = []
-        for user in try await snapshot.existingUsers(snapshot.unblocked(ids)) where user.roles.handlesCases {
-            if try await !snapshot.isRequester(user.id, of: found) { agents.append(user.id) }
+        // The two batched reads fill the cache for the checks of single users.
+        let snapshot = snapshot.remembering()
+        for user in try await snapshot.existingUsers(snapshot.unblocked(ids)) {
+            if try await cases.mayHandle(user.id, found, snapshot) { agents.append(user.id) }
         }
         return agents
     }

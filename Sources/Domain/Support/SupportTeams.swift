@@ -92,7 +92,7 @@ package struct SupportTeams: Sendable {
             guard let other = others.first(where: { $0.handles(category) }) else { continue }
             errors.add("/categories/\(index)", "taken", "must not be a category of the team \(other.name)")
         }
-        for (index, member) in team.members.enumerated() where try await !txn.isAgent(member) {
+        for (index, member) in team.members.enumerated() where try await !txn.isAgent(member, for: .standingGrant) {
             errors.add("/members/\(index)", "not-an-agent", "must be a user with the role agent or admin")
         }
         try errors.finish()
@@ -156,9 +156,8 @@ extension RecordView {
         return try await record(SupportTeam.self, at: SupportKeys.team(name))?.record.name
     }
 
-    func isAgent(_ user: UserID) async throws -> Bool {
-        guard try await self.user(user)?.roles.handlesCases == true else { return false }
-        return try await !isBlocked(user)
+    func isAgent(_ user: UserID, for use: SiteRoleUse) async throws -> Bool {
+        try await effectiveSiteRoles(of: user, for: use).handlesCases
     }
 }
 

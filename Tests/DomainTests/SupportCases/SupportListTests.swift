@@ -55,7 +55,7 @@ import Testing
             world.model.damage(DomainKey.memberships(world.jo.user).appending(id).bytes, .bytes(membership.encoded))
         }
         expect(
-            try await world.database.snapshot().supportOrganizations(of: world.jo.user) == [OrganizationID(1_001_001)]
+            try await world.database.snapshot().managedOrganizations(of: world.jo.user) == [OrganizationID(1_001_001)]
         )
     }
 }

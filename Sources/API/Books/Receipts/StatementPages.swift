@@ -90,7 +90,7 @@ struct StatementPages: OrganizerPageGroup {
         let asked = (call.form.text("year") ?? call.query["year"]).flatMap { Int($0) } ?? current - 1
         let year = min(max(asked, YearlyStatement.years.lowerBound), current)
         let (days, snapshot) = (start.days(of: year), try await platform.services.database.snapshot())
-        let isManager = try await snapshot.presentRole(of: user, in: visit.id).map { $0 >= .manager } ?? false
+        let isManager = try await snapshot.effectiveRole(of: user, in: visit.id).map { $0 >= .manager } ?? false
         var view = View(
             years: (0..<Self.offeredYears).map { current - $0 }.filter(YearlyStatement.years.contains).map {
                 Year(number: $0, label: start.label(of: $0), isChosen: $0 == year)

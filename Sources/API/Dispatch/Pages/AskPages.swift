@@ -187,11 +187,9 @@ struct AskPages: PageGroup {
 
     /// Returns the open events that a user organizes, newest first.
     private func events(of actor: Actor) async throws -> [Event] {
-        let memberships = try await database.snapshot().memberships(of: actor.user)
+        let managed = try await database.snapshot().managedOrganizations(of: actor.user)
         var filter = Events.Filter()
-        filter.organizations = Set(
-            [.personal(actor.user)] + memberships.filter { $0.role >= .manager }.map(\.organization)
-        )
+        filter.organizations = Set([.personal(actor.user)] + managed)
         filter.listings = Set(Listing.allCases)
         filter.status = .open
         return try await ListCursor { [filter] in try await platform.events.list($0, filter) }.collect().map(\.record)

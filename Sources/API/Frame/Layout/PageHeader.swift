@@ -73,19 +73,19 @@ final class PageHeaders: Sendable {
 
     private static func teams(of user: UserID, _ platform: Platform) async throws -> Teams {
         let snapshot = try await platform.services.database.snapshot()
-        let memberships = try await snapshot.memberships(of: user).filter { $0.organization != .personal(user) }
-        if memberships.isEmpty {
+        let roles = try await snapshot.effectiveRoles(of: user)
+        if roles.isEmpty {
             var filter = Events.Filter()
             (filter.organizations, filter.listings) = ([.personal(user)], Set(Listing.allCases))
             let events = try await platform.events.list(PageRequest(limit: 1), filter, in: snapshot)
             return Teams(hasOthers: !events.items.isEmpty)
         }
         // Otherwise a stranger could write into a user's header, by adding them to a team.
-        let accepted = memberships.filter { $0.namedUser.consent == .accepted }
+        let accepted = roles.filter(\.isAccepted)
         let identities = try await snapshot.identities(of: accepted.map(\.organization))
         return Teams(
             joined: accepted.map { .init(id: $0.organization, identity: identities[$0.organization], role: $0.role) },
-            hasOthers: accepted.count < memberships.count
+            hasOthers: accepted.count < roles.count
         )
     }
 }

@@ -80,7 +80,7 @@ package struct PageScope: Sendable {
         guard call.isSignedIn, let actor = try? call.actor(), current.workspace?.id != id else { return }
         let snapshot = try await platform.services.database.snapshot()
         async let identity = snapshot.identity(of: id)
-        let role = try await snapshot.presentRole(of: actor.user, in: id)
+        let role = try await snapshot.effectiveRole(of: actor.user, in: id)
         let workspace = Workspace(id: id, identity: try await identity, role: role)
         if role != nil || actor.isAdmin && workspace.identity != nil { update { $0.workspace = workspace } }
     }

@@ -36,11 +36,11 @@ package struct YourOrganizations: Sendable {
 
     package init(of user: UserID, _ platform: Platform) async throws {
         let snapshot = try await platform.services.database.snapshot()
-        let memberships = try await snapshot.memberships(of: user)
-        let identities = try await snapshot.identities(of: memberships.map(\.organization))
-        rows = memberships.compactMap { membership in
-            identities[membership.organization].map {
-                Row(address: "/organizations/\($0.id)", name: $0.name, role: membership.role.label)
+        let roles = try await snapshot.effectiveRoles(of: user)
+        let identities = try await snapshot.identities(of: roles.map(\.organization))
+        rows = roles.compactMap { held in
+            identities[held.organization].map {
+                Row(address: "/organizations/\($0.id)", name: $0.name, role: held.role.label)
             }
         }
         personal = "/organizations/\(user)"

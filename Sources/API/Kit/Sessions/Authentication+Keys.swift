@@ -55,6 +55,13 @@ extension Authentication {
         if endpoint.path.hasPrefix("/v1/organizations/"), try context.id("id") != acting.organization {
             throw Problem.notFound()
         }
-        return try await ActingKey.$current.withValue(acting) { try await next(request, context) }
+        var response = try await ActingKey.$current.withValue(acting) { try await next(request, context) }
+        guard response.body.contentLength == nil else { return response }
+        // A feed or an export checks its role again while it is written, after the route has returned.
+        let body = response.body
+        response.body = ResponseBody { writer in
+            try await ActingKey.$current.withValue(acting) { try await body.write(writer) }
+        }
+        return response
     }
 }

@@ -60,10 +60,8 @@ struct MeetingEditorPages: MeetingPageGroup {
     private func owners(of actor: Actor, chosen: String?) async throws -> [MeetingForm.Option] {
         let organizations = platform.registry[Organizations.self]
         var managed = [(id: OrganizationID.personal(actor.user), name: "Myself")]
-        let memberships = try await platform.services.database.snapshot().memberships(of: actor.user)
-        for membership in memberships
-        where membership.role >= .manager && membership.organization != .personal(actor.user) {
-            let organization = try await organizations.organization(membership.organization, actor).record
+        for id in try await platform.services.database.snapshot().managedOrganizations(of: actor.user) {
+            let organization = try await organizations.organization(id, actor).record
             managed.append((organization.id, organization.name))
         }
         var filter = Events.Filter()

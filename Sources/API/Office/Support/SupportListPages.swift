@@ -114,7 +114,7 @@ struct SupportListPages: PageGroup {
 
     @Sendable private func showForm(_ call: PageCall) async throws -> PageReply {
         let snapshot = try await platform.services.database.snapshot()
-        let ids = try await snapshot.supportOrganizations(of: call.user())
+        let ids = try await snapshot.managedOrganizations(of: call.user())
         let organizations = try await snapshot.organizations(ids).compactMap(\.self)
         let (category, organization) = (call.form.text("category"), call.form.text("organizationId"))
         if let id = organization.flatMap({ OrganizationID($0) }) { try await PageScope.enter(id, call, platform) }

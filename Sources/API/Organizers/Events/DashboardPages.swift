@@ -34,7 +34,8 @@ struct DashboardPages: OrganizerPageGroup {
     /// nothing.
     @Sendable private func live(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
-        let dashboard = Dashboard(lookup, event, for: try call.user())
+        let user = try call.user()
+        let dashboard = Dashboard(lookup, event, for: user)
         let causes = lookup.platform.causes
         return .feed(
             Feed { client in
@@ -43,6 +44,8 @@ struct DashboardPages: OrganizerPageGroup {
                 let end = clock.now + Self.maxStreamDuration
                 while !Task.isCancelled, clock.now < end {
                     let parts = try await dashboard.parts()
+                    // The role may have ended, or the event moved to another organization, since the feed began.
+                    guard try await causes.viewer(of: event.id, user) == .organizer else { return }
                     let texts = [
                         "figures": PageTemplates.render("dashboard-figures", parts.figures),
                         "sales": PageTemplates.render("dashboard-sales", parts.sales),

@@ -37,13 +37,7 @@ extension Platform {
     func recipients(for user: UserID) async throws -> [Organization] {
         let snapshot = try await services.database.snapshot()
         let charity = try await snapshot.siteCharity()
-        var found: [Organization] = []
-        for membership in try await snapshot.memberships(of: user)
-        where membership.role >= .manager && (charity == nil || membership.organization == charity) {
-            if let organization = try await snapshot.organization(membership.organization) {
-                found.append(organization)
-            }
-        }
-        return found
+        let managed = try await snapshot.managedOrganizations(of: user).filter { charity == nil || $0 == charity }
+        return try await snapshot.organizations(managed).compactMap(\.self)
     }
 }

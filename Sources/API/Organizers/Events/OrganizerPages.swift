@@ -88,10 +88,8 @@ struct OrganizerPages: PageGroup {
     private func managed(by actor: Actor) async throws -> [Organization] {
         guard let organizations else { return [] }
         var found: [Organization] = []
-        let memberships = try await ListCursor { try await organizations.memberships(of: actor.user, $0) }.collect()
-        for membership in memberships.map(\.record)
-        where membership.role >= .manager && membership.organization != .personal(actor.user) {
-            found.append(try await organizations.organization(membership.organization, actor).record)
+        for id in try await lookup.platform.services.database.snapshot().managedOrganizations(of: actor.user) {
+            found.append(try await organizations.organization(id, actor).record)
         }
         return found
     }

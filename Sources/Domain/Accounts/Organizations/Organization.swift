@@ -100,7 +100,7 @@ extension DomainKey {
     }
 
     /// Returns the prefix of a user's memberships.
-    package static func memberships(_ id: UserID) -> DomainKey {
+    static func memberships(_ id: UserID) -> DomainKey {
         DomainKey(.memberships, in: Bucket(of: id)).appending(id)
     }
 }

@@ -16,14 +16,14 @@ public struct Organizations: Sendable {
 
     // MARK: Authorization
 
-    /// Returns a user's role in an organization, or nil for a non-member and a blocked user. If `view` is a
+    /// Returns a user's effective role in an organization, or nil for a non-member and a blocked user. If `view` is a
     /// transaction, it commits only if the role is unchanged.
     public func role(
         of user: UserID,
         in organization: OrganizationID,
         _ view: some RecordView
     ) async throws(TransactionError) -> OrganizationRole? {
-        try await view.presentRole(of: user, in: organization)
+        try await view.effectiveRole(of: user, in: organization)
     }
 
     // MARK: Organizations

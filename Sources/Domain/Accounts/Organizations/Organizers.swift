@@ -27,6 +27,17 @@ extension Organizers {
     ) async throws(TransactionError) -> Bool {
         try await mayOrganize(user, for: organization, in: view)
     }
+
+    /// Returns whether the things that a user has set up as an organizer may keep running. See ``RoleUse/standingGrant``.
+    package func upholdsGrants(
+        of user: UserID,
+        for organization: OrganizationID,
+        in view: some RecordView
+    ) async throws(TransactionError) -> Bool {
+        // Another implementation has its own rules, without second factors.
+        guard self is Organizations else { return try await mayOrganize(user, for: organization, in: view) }
+        return try await view.effectiveRole(of: user, in: organization, for: .standingGrant) ?? .member >= .manager
+    }
 }
 
 extension Organizations: Organizers {

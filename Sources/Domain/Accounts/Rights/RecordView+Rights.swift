@@ -8,28 +8,6 @@ extension FeatureLevel {
 
 /// The checks that a ``Grant`` makes at each use. In a transaction, a concurrent change of the right conflicts.
 extension RecordView {
-    /// Returns the role that a user can exercise now. A blocked user keeps their memberships, but has no role.
-    /// A caller without the second factor that the organization requires is door staff.
-    package func presentRole(
-        of user: UserID,
-        in organization: OrganizationID
-    ) async throws(TransactionError) -> OrganizationRole? {
-        var role: OrganizationRole? = .owner
-        if organization != .personal(user) {
-            role = try await record(Membership.self, at: .members(organization).appending(user))?.record.role
-        }
-        guard let role, try await !isBlocked(user) else { return nil }
-        guard role >= .manager, let login = ActingLogin.current else { return role }
-        return try await login.withholdsRole(of: user, in: organization, self) ? .member : role
-    }
-
-    /// Returns the organizations whose records a user's export may show, including their personal one.
-    ///
-    /// It ignores a block, which does not end the right to an export. An admin then makes it.
-    package func exportableOrganizations(of user: UserID) async throws(TransactionError) -> Set<OrganizationID> {
-        Set(try await memberships(of: user).filter { $0.role >= .manager }.map(\.organization) + [.personal(user)])
-    }
-
     package func isHidden(_ organization: OrganizationID) async throws(TransactionError) -> Bool {
         try await get(HiddenOrganization.key(organization).bytes) != nil
     }
@@ -47,16 +25,10 @@ extension RecordView {
         return !managers.isEmpty
     }
 
-    /// Returns the managers and owners of an organization.
-    package func managers(of organization: OrganizationID) async throws(TransactionError) -> [UserID] {
-        let members = try await members(of: organization)
-        // A personal organization has no membership records.
-        return members.isEmpty ? [UserID(organization.rawValue)] : members.filter { $0.role >= .manager }.map(\.user)
-    }
-
     /// Returns whether something that a user has set running may still reach people in an organization's name.
     package func mayPublish(_ author: UserID, for organization: OrganizationID) async throws(TransactionError) -> Bool {
-        guard let role = try await presentRole(of: author, in: organization), role >= .manager else { return false }
+        let role = try await effectiveRole(of: author, in: organization, for: .standingGrant)
+        guard let role, role >= .manager else { return false }
         return try await !isHidden(organization)
     }
 

@@ -21,15 +21,12 @@ extension Accounts {
     /// How long after the password a code may be entered.
     private static let ticketLifetime = Duration.seconds(10 * 60)
 
-    /// Below level 3 no user can set up a second factor, so requiring one would leave the cluster without admins.
-    package var requiresAdminSecondFactor: Bool {
-        policy.requiresAdminSecondFactor && services.database.level >= .realMoney
-    }
+    package var requiresAdminSecondFactor: Bool { policy.requiresAdminSecondFactor(at: services.database.level) }
 
     /// Returns the roles that apply in a session.
     func roles(_ roles: Roles, in family: SessionFamily) -> Roles {
         guard roles.contains(.admin), requiresAdminSecondFactor, !family.hasPassedSecondFactor else { return roles }
-        return roles.subtracting(.admin).union(.donor)
+        return roles.withholdingAdmin
     }
 
     /// Checks in the store whether a session has passed a second factor.

@@ -1,5 +1,5 @@
 package import DomainCore
-package import KVStore
+internal import KVStore
 internal import Synchronization  // impure: the tasks of one request share its findings
 
 /// How the caller of the current request has authenticated, and what the request has to report to the log.
@@ -37,8 +37,14 @@ package final class ActingLogin: Sendable {
 
     func note(_ entry: SecurityEntry) { state.withLock { $0.entries.append(entry) } }
 
+    /// Records that a user lacks a role for want of a second factor, if that user is the caller.
+    func noteWithheldRole(of user: UserID) {
+        guard case .session(_, user) = credential else { return }
+        state.withLock { $0.hasWithheldRole = true }
+    }
+
     /// Returns whether a user is the caller, and lacks the second factor that an organization requires.
-    package func withholdsRole(
+    private func withholdsRole(
         of user: UserID,
         in organization: OrganizationID,
         _ view: some RecordView

@@ -82,9 +82,7 @@ package struct FirstRun: Sendable {
     }
 
     private func isAdmin(_ user: UserID, in view: some RecordView) async throws -> Bool {
-        guard try await !view.isBlocked(user), let roles = try await view.user(user)?.roles ?? operators.roles(of: user)
-        else { return false }
-        return roles.contains(.admin)
+        try await view.effectiveSiteRoles(of: user, for: .standingGrant, operators: operators).contains(.admin)
     }
 
     private func digest(of token: String) -> [UInt8] { secrets.digest(Array(token.utf8), key: Array("setup".utf8)) }

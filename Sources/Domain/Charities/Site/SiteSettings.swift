@@ -86,7 +86,7 @@ private struct SiteCharityHook: SettingHook {
             try event.requireEnded()
         }
         guard try await !txn.isApproved(charity) else { return }
-        let managers = try await txn.managers(of: charity)
+        let managers = try await txn.staff(of: charity, atLeast: .manager, for: .standingGrant).map(\.user)
         guard let approver = user ?? managers.first else { return }
         txn.put(
             OrganizerApproval(charity, by: approver, since: try await txn.now()),

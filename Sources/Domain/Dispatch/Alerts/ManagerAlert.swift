@@ -111,11 +111,8 @@ extension Transaction {
 }
 
 extension Snapshot {
-    /// Returns the managers and owners who have accepted their role and are not blocked, in the order of their ids.
+    /// Returns the managers and owners who have accepted their role and can exercise it, in the order of their ids.
     func activeManagers(of organization: OrganizationID) async throws -> [UserID] {
-        let members = try await members(of: organization)
-        let managers = members.filter { $0.role >= .manager && $0.namedUser.consent == .accepted }.map(\.user)
-        // A personal organization has no membership records.
-        return try await unblocked(members.isEmpty ? [UserID(organization.rawValue)] : managers)
+        try await staff(of: organization, atLeast: .manager).filter(\.isAccepted).map(\.user)
     }
 }

@@ -153,8 +153,7 @@ package struct DispatchRequests: Sendable {
             try await services.requireManager(user, of: id, snapshot)
             return [MatchingKeys.requests(to: id)]
         case .readable:
-            let memberships = try await snapshot.memberships(of: user)
-            let managed = [.personal(user)] + memberships.filter { $0.role >= .manager }.map(\.organization)
+            let managed = try await [.personal(user)] + snapshot.managedOrganizations(of: user)
             return [MatchingKeys.requests(by: user)] + managed.map(MatchingKeys.requests(to:))
         }
     }

@@ -16,7 +16,8 @@ extension Engagement {
     func mailCause(in snapshot: Snapshot) async throws -> MailCause {
         if isAccepted { return .recipient }
         if let invitedBy { return .account(invitedBy, for: organization) }
-        return .account(try await snapshot.activeManagers(of: organization).first ?? user, for: organization)
+        let managers = try await snapshot.staff(of: organization, atLeast: .manager, for: .standingGrant)
+        return .account(managers.first(where: \.isAccepted)?.user ?? user, for: organization)
     }
 }
 

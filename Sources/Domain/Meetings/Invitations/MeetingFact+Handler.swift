@@ -62,8 +62,8 @@ extension MeetingFact {
     ) async throws -> JobChanges {
         var candidates = [meeting.creator]
         if message.kind == .wrote {
-            let members = try await run.snapshot.members(of: meeting.organization)
-            candidates += members.filter { $0.role == .owner && $0.addedBy == nil }.map(\.user)
+            let owners = try await run.snapshot.staff(of: meeting.organization, atLeast: .owner)
+            candidates += owners.filter(\.isAccepted).map(\.user)
         }
         for user in candidates where user != actor {
             guard try await organizers.mayOrganize(user, for: meeting.organization, in: run.snapshot) else { continue }

@@ -87,8 +87,11 @@ struct MeetingMail {
         return topic != nil && mail.text(MeetingMessage.Argument.occurrence) != nil ? "/dates/\(shown.occurrence)" : ""
     }
 
-    /// Returns the mail that gives an organizer an attendee's message, unless that was erased.
+    /// Returns the mail that gives an organizer an attendee's message, unless it was erased or the role has ended.
     private func relayedMessage(page: String) async throws -> MailContent? {
+        guard let user = mail.user,
+            try await mail.snapshot.effectiveRole(of: user, in: meeting.organization) ?? .member >= .manager
+        else { return nil }
         guard let number = mail.text(MeetingMessage.Argument.message).flatMap({ UInt64($0) }) else { return nil }
         let key = MeetingKeys.messages(of: attendee.id, in: meeting.id).appending(number)
         guard let message = try await mail.snapshot.record(AttendeeMessage.self, at: key)?.record else { return nil }

@@ -100,18 +100,14 @@ struct OwnersFanOut: Job {
 
     static func handler() -> JobHandler {
         JobHandler.commit(OwnersFanOut.self) { job, run in
-            let members = try await run.snapshot.members(of: job.organization)
-            // A personal organization has no membership records.
-            let owners =
-                members.isEmpty
-                ? [UserID(job.organization.rawValue)] : members.filter { $0.role == .owner }.map(\.user)
-            let recipients = try await run.snapshot.unblocked(owners.filter { !job.notified.contains($0) })
+            let owners = try await run.snapshot.staff(of: job.organization, atLeast: .owner, for: .warning)
+            let recipients = owners.filter { !job.notified.contains($0.user) }
             let revision = try await run.mint(1)[0]
             return { txn in
                 for owner in recipients {
-                    var notification = OwnerNotification(owner, job.message, revision: revision)
-                    if txn.level >= .quotas { notification.inviter = members.first { $0.user == owner }?.addedBy }
-                    try txn.schedule(notification, at: Home(of: owner), due: run.now)
+                    var notification = OwnerNotification(owner.user, job.message, revision: revision)
+                    if txn.level >= .quotas { notification.inviter = owner.addedBy }
+                    try txn.schedule(notification, at: Home(of: owner.user), due: run.now)
                 }
             }
         }

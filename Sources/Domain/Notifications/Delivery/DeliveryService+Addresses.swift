@@ -35,7 +35,8 @@ extension DeliveryService {
             language: job.mail.language,
             snapshot: run.snapshot.remembering(),
             settings: settings,
-            tokens: mailTokens
+            tokens: mailTokens,
+            siteAccess: .access(under: policy, at: services.database.level)
         )
         guard let (text, content) = try await compose(context, attempt: run.attempt) else { return .obsolete }
         let message = mail(job, notice, text, content, run).message

@@ -16,6 +16,7 @@ final class DeliveryService: Sendable {
     let printing: MailPrinting
     let testModeNote: TestModeNote
     let organizers: any Organizers
+    let policy: SecurityPolicy
     let providers: ProviderMonitor
     let circuitBreaker = CircuitBreaker()
 
@@ -29,6 +30,7 @@ final class DeliveryService: Sendable {
         printing: MailPrinting,
         testModeNote: TestModeNote,
         organizers: any Organizers,
+        policy: SecurityPolicy,
         providers: ProviderMonitor
     ) {
         self.services = services
@@ -40,6 +42,7 @@ final class DeliveryService: Sendable {
         self.printing = printing
         self.testModeNote = testModeNote
         self.organizers = organizers
+        self.policy = policy
         self.providers = providers
     }
 
@@ -148,7 +151,8 @@ final class DeliveryService: Sendable {
                 language: language,
                 snapshot: snapshot,
                 settings: settings,
-                tokens: mailTokens
+                tokens: mailTokens,
+                siteAccess: .access(under: policy, at: services.database.level)
             )
             let links = links(of: storedNotification, notice, in: language)
             guard let (letter, content) = try await compose(context, links: links, attempt: run.attempt) else {
@@ -241,7 +245,9 @@ final class DeliveryService: Sendable {
         }
         guard webhook.status == .active else { return .refusedForGood(reason: "The webhook is disabled.") }
         // The job that pauses the webhook may not have run yet.
-        if let author = webhook.author, try await !organizers.mayOrganize(author, for: organization, in: run.snapshot) {
+        if let author = webhook.author,
+            try await !organizers.upholdsGrants(of: author, for: organization, in: run.snapshot)
+        {
             return .refusedForNow(reason: "The webhook was set up by a former manager.")
         }
         let posts = SignedPosts(secrets: secrets)

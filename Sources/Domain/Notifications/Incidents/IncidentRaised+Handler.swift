@@ -29,9 +29,9 @@ extension IncidentRaised {
     static func admins(in snapshot: Snapshot) async throws -> [UserID] {
         var admins: [UserID] = []
         for id in try await ListCursor({ try await snapshot.agents($0) }).collect() {
-            if try await snapshot.user(id)?.roles.contains(.admin) == true { admins.append(id) }
+            if try await snapshot.effectiveSiteRoles(of: id, for: .warning).contains(.admin) { admins.append(id) }
         }
-        return try await snapshot.unblocked(admins)
+        return admins
     }
 }
 

@@ -1,3 +1,4 @@
+package import DomainAccounts
 package import DomainCore
 package import KVStore
 
@@ -13,6 +14,8 @@ package struct MailContext: Sendable {
     package let snapshot: Snapshot
     @Boxed package var settings: NotificationSettings
     package let tokens: MailTokens
+    /// For checking the recipient's site roles.
+    package let siteAccess: SiteRoleUse
 
     /// Returns the value of a text argument.
     package func text(_ name: String) -> String? {

@@ -31,16 +31,12 @@ struct WebhookDisabled: Job {
 
     static func handler() -> JobHandler {
         JobHandler.commit(WebhookDisabled.self) { job, run in
-            let members = try await run.snapshot.members(of: job.organization)
-            var owners = members.filter { $0.role == .owner }.map(\.user)
-            // A personal organization has no membership records.
-            if owners.isEmpty { owners = [UserID(job.organization.rawValue)] }
-            let recipients = owners
+            let recipients = try await run.snapshot.staff(of: job.organization, atLeast: .owner, for: .warning)
             return { txn in
                 for owner in recipients {
-                    var notification = WebhookDisabledNotification(owner, job)
-                    if txn.level >= .quotas { notification.inviter = members.first { $0.user == owner }?.addedBy }
-                    try txn.schedule(notification, at: Home(of: owner), due: run.now)
+                    var notification = WebhookDisabledNotification(owner.user, job)
+                    if txn.level >= .quotas { notification.inviter = owner.addedBy }
+                    try txn.schedule(notification, at: Home(of: owner.user), due: run.now)
                 }
             }
         }

@@ -94,7 +94,7 @@ struct PayoutAssessor: Sendable {
     private func standing(of event: Event, for payout: Payout) async throws(TransactionError) -> [PayoutRisk] {
         var risks: [PayoutRisk] = []
         // A blocked user has no role either, which is a risk of its own.
-        if try await !organizers.mayOrganize(payout.requester, event, in: snapshot),
+        if try await !organizers.upholdsGrants(of: payout.requester, event, in: snapshot),
             try await !snapshot.isBlocked(payout.requester)
         {
             risks.append(PayoutRisk(.requesterRemoved, "The requester no longer manages this event."))
@@ -133,8 +133,7 @@ struct PayoutAssessor: Sendable {
         guard !debtors.isEmpty else { return [] }
         var related = Set([organization] + owners.map(OrganizationID.personal))
         for owner in owners {
-            let memberships = try await snapshot.allRecords(Membership.self, under: .memberships(owner))
-            related.formUnion(memberships.map(\.record).filter(\.isConsentingOwner).map(\.organization))
+            related.formUnion(try await snapshot.responsibilities(of: owner, atLeast: .owner))
         }
         let relatedDebtors = debtors.filter { related.contains($0.organization) }
         let events = try await snapshot.requiredEvents(relatedDebtors.map(\.event))

@@ -46,18 +46,18 @@ extension Reports {
             NoticeArgument("link", .text("\(notifier.settings.siteURL)/reports/\(report.id)")),
         ]
         var notice = Notices.reportReady
-        var includesCreator = report.schedule == nil
+        var includesCreator = report.schedule == nil || report.recipients.contains(report.creator)
         if case .failed(let failure) = outcome {
             facts.append(NoticeArgument("reason", .text(failure.rawValue)))
             // Only the owner of a schedule may be able to repair it.
             (notice, includesCreator) = (Notices.reportFailed, true)
         }
         var users: [UserID] = []
-        for user in report.recipients
+        for user in report.recipients.filter(report.isShared)
         where try await access.organizers.isMember(user, of: report.organization, in: snapshot) {
             users.append(user)
         }
-        if includesCreator, !users.contains(report.creator),
+        if includesCreator,
             try await access.organizers.mayOrganize(report.creator, for: report.organization, in: snapshot)
         {
             users.append(report.creator)

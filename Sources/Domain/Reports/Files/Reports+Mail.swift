@@ -12,8 +12,8 @@ extension ReportsCapability {
         let (snapshot, key) = (mail.snapshot, ReportKeys.report(ReportID(mail.subject.id)))
         guard let id = mail.user, let user = try await snapshot.user(id),
             let report = try await snapshot.record(Report.self, at: key)?.record, report.status != .expired,
-            let role = try await snapshot.presentRole(of: id, in: report.organization),
-            role >= .manager || report.recipients.contains(id)
+            let role = try await snapshot.effectiveRole(of: id, in: report.organization),
+            role >= .manager || report.isShared(with: id)
         else { return nil }
         var content = MailContent()
         content.organization = report.organization

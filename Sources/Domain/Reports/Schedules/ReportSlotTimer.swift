@@ -60,8 +60,8 @@ struct ReportSlotTimer: Job {
                     schedule.nextAt = min(job.due, max(slot.instant, try await txn.now()))
                 } else if try await txn.isHidden(schedule.organization) {
                     schedule.pause(.hidden)
-                } else if try await reports.access.organizers.mayOrganize(
-                    schedule.owner,
+                } else if try await reports.access.organizers.upholdsGrants(
+                    of: schedule.owner,
                     for: schedule.organization,
                     in: txn
                 ) {

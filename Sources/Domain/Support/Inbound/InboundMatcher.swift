@@ -76,7 +76,7 @@ struct InboundMatcher: Sendable {
         guard message.channel == .mail, !signedCases(in: message).isEmpty, let address = message.sender.mailAddress,
             let user = try await view.userID(confirmed: FoldedAddress(address))
         else { return false }
-        return try await view.isAgent(user)
+        return try await view.isAgent(user, for: .standingGrant)
     }
 
     private func agentsReply(_ message: InboundMessage, _ view: some RecordView) async throws -> Match? {

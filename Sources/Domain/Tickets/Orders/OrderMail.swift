@@ -134,7 +134,7 @@ struct OrderOverdue: Job {
     static let handler = JobHandler.commit(Self.self) { job, run in
         guard let seen = try await run.snapshot.reservation(job.reservation, of: job.holder) else { return { _ in } }
         let event = try await run.snapshot.requiredEvent(seen.event)
-        let managers = try await run.snapshot.unblocked(run.snapshot.managers(of: event.organizationID))
+        let managers = try await run.snapshot.staff(of: event.organizationID, atLeast: .manager).map(\.user)
         let revision = try await run.mint(1)[0]
         return { txn in
             // Staff may have moved the date since the snapshot.

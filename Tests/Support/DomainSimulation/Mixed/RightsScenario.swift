@@ -89,7 +89,9 @@ final class RightsScenario: Scenario {
 
     func audit(_ node: PaymentNode, _ world: ScenarioWorld) async throws -> String? {
         let snapshot = try await node.database.snapshot()
-        guard let id = try await snapshot.memberships(of: Self.owners[0]).first?.organization else { return nil }
+        guard let id = try await snapshot.responsibilities(of: Self.owners[0], atLeast: .member).first else {
+            return nil
+        }
         let isHidden = try await snapshot.isHidden(id)
         if let event = try await snapshot.events(of: id).first(where: { $0.record.isHidden != isHidden }) {
             return "event \(event.record.id) is \(isHidden ? "public" : "hidden"), unlike its organization"
