@@ -14,13 +14,21 @@ public struct Actor: Hashable, Sendable {
     }
 
     /// Whether the caller has the admin role, which permits everything.
-    public var isAdmin: Bool { roles.contains(.admin) }
+    ///
+    /// On a strict site, a request that has got `true` needs a recent login to write, and is logged. Test the caller's
+    /// other rights first, and read ``roles`` if the result grants nothing.
+    public var isAdmin: Bool {
+        guard roles.contains(.admin) else { return false }
+        AdminWrite.current?.noteUseOfRole()
+        return true
+    }
 
     /// Requires a role. Admins pass every check.
     ///
     /// - Throws: `forbidden`.
     public func require(_ role: Roles) throws(DomainError) {
-        guard isAdmin || roles.contains(role) else { throw .forbidden }
+        let isHeld = role.contains(.admin) ? isAdmin : roles.contains(role) || roles.contains(.admin)
+        guard isHeld else { throw .forbidden }
     }
 }
 

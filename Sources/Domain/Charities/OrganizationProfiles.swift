@@ -39,7 +39,7 @@ package struct OrganizationProfiles: Sendable {
     /// - Parameter actor: Nil for a visitor who has not signed in.
     package func requireVisible(_ id: OrganizationID, to actor: Actor?) async throws {
         let snapshot = try await services.database.snapshot()
-        guard actor?.isAdmin != true, try await snapshot.isSuspended(id) else { return }
+        guard try await snapshot.isSuspended(id), actor?.isAdmin != true else { return }
         guard let actor, try await snapshot.effectiveRole(of: actor.user, in: id) != nil else {
             throw DomainError.notFound
         }

@@ -15,7 +15,14 @@ extension Services {
     ) async throws -> OrganizationRole {
         if organization == .personal(actor.user) { return .owner }
         guard try await view.organization(organization) != nil else { throw DomainError.notFound }
-        if actor.isAdmin { return .owner }
+        if actor.roles.contains(.admin) {
+            // The work of an admin in their own team does not depend on the admin role.
+            if let write = AdminWrite.current {
+                let held = try await Organizations(self).role(of: actor.user, in: organization, view)
+                if held.map({ $0 < role }) ?? true { write.noteUseOfRole() }
+            }
+            return .owner
+        }
         guard let held = try await Organizations(self).role(of: actor.user, in: organization, view), held >= role else {
             throw DomainError.forbidden
         }

@@ -305,7 +305,10 @@ public struct Events: Sendable {
         answer: (Event) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try await requests.run(key, .init(.event, id)) { txn in
-            let stored = try await actor.isAdmin ? find(id, in: txn) : find(id, for: actor.user, in: txn)
+            let stored = try await find(id, in: txn)
+            guard try await organizers.mayOrganize(actor.user, stored.record, in: txn) || actor.isAdmin else {
+                throw DomainError.forbidden
+            }
             var event = stored.record
             guard event.status.next.contains(status) else {
                 throw DomainError.illegalTransition(from: event.status.name, possible: event.status.next.map(\.name))

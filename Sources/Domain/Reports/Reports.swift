@@ -65,6 +65,13 @@ package final class Reports: Sendable {
         let id: ReportID = try await access.mint(for: organization)
         return try await Requests(services).run(key, RequestSubject(.report, id)) { txn in
             try await access.requireOrganizer(user, of: organization, in: txn)
+            try await services.recordSensitive(
+                .reportRequested,
+                by: user,
+                for: organization,
+                subject: id.rawValue,
+                in: txn
+            )
             let zone = try await access.zone(named: draft.timeZone, of: organization, in: txn)
             let content = try await draft.source.resolve(for: organization, in: txn)
             try content.validate(for: draft.format, at: txn.level)

@@ -106,7 +106,12 @@ struct OutcomeRoutes: RouteGroup {
                     // The caller requested the refund and may see all of it.
                     let refund = try await refunds.refund(id, for: user, isPrivileged: true).refund
                     return refund.status == .processing ? .processing : Self.answered(try await answer(refund))
-                case .concluded(.answered(let answer)): return Self.answered(answer)
+                case .concluded(.answered(let answer)):
+                    if parts.route.hasPrefix("POST /v1/organizations/"), parts.route.hasSuffix("/invitations") {
+                        // The recorded response has the invitation's token.
+                        try await platform.services.requireLogin(for: .invited(.member))
+                    }
+                    return Self.answered(answer)
                 case .concluded(.refused(let error)): return Self.refused(error, call.context)
                 }
             }

@@ -227,6 +227,10 @@ struct AccountPages: PageGroup {
                 try await sessions.verifyPassword(password, of: user, address: call.address)
             }
         }
+        if FoldedAddress(settings.email) != FoldedAddress(storedEmail) {
+            // Saving the preferences would outdate the form that is repeated after the login.
+            try await platform.services.requireLogin(for: .addressChanged(withPassword: verified != nil))
+        }
         let inbox = platform.notifications.inbox
         var change = PreferencesChange()
         change.language = settings.language

@@ -7,8 +7,9 @@ struct SecurityLogRoutes: RouteGroup {
     static let about = """
         Sensitive actions are logged in the commit that makes them: \
         \(SensitiveAction.all.map { "`\($0.activity.name)`" }.joined(separator: ", ")). With \
-        `security.staffLogins: strict`, they need a login within the last 15 minutes. So do `query-run` and \
-        `namespace-exported`, whose repetitions a node logs at most once an hour.
+        `security.staffLogins: strict`, they need a login within the last 15 minutes. So do `query-run`, \
+        `namespace-exported`, `ledger-exported` and `invitations-read`, whose repetitions a node logs at most once an \
+        hour, and `admin-write`, which is any other write that needs the admin role.
         """
     static let problems: [ProblemKind] = []
 

@@ -15,12 +15,14 @@ struct LedgerRoutes: RouteGroup {
     private let books: LedgerBooks
     private let database: Database
     private let events: Events
+    private let sessions: Sessions
 
     init?(_ services: APIServices) {
         guard let platform = services.platform else { return nil }
         books = LedgerBooks(platform.services)
         database = platform.services.database
         events = platform.events
+        sessions = services.sessions
     }
 
     var routes: [Route] {
@@ -42,7 +44,9 @@ struct LedgerRoutes: RouteGroup {
                 acceptsTimestamp: true,
                 reply: .page(Self.transfer)
             ) { call in
-                let page = try await books.transfers(call.page, at: call.at)
+                let page = try await sessions.perform(.ledgerExport, of: "ledger", call.context) {
+                    try await books.transfers(call.page, at: call.at)
+                }
                 // An export may take longer than the retention.
                 if let timestamp = call.at, page.next != nil { try? await database.pin(timestamp) }
                 return page
@@ -56,7 +60,7 @@ struct LedgerRoutes: RouteGroup {
                 query: [Self.from, Self.to, Self.zone],
                 reply: .page(Self.journalEntry)
             ) { call in
-                try await journal(call)
+                try await sessions.perform(.ledgerExport, of: "ledger", call.context) { try await journal(call) }
             },
         ]
     }

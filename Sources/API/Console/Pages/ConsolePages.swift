@@ -15,11 +15,13 @@ struct ConsolePages: PageGroup {
     private let inspector: any ClusterInspector
     private let operations: any ClusterOperator
     private let platform: Platform?
+    private let sessions: Sessions
 
     init?(_ services: PageServices) {
         inspector = services.inspector
         operations = services.operations
         platform = services.platform
+        sessions = services.api.sessions
     }
 
     var routes: [PageRoute] {
@@ -195,6 +197,7 @@ struct ConsolePages: PageGroup {
                 guard let id = JobID(call.part("job")) else { throw Problem.notFound() }
                 do {
                     let isDropped = call.form.text("step") == "drop"
+                    if isDropped { try sessions.requireMayDrop(id, call.context) }
                     if isDropped { try await jobs.drop(id) } else { try await jobs.replay(id) }
                 } catch let error as DomainError where error == .notFound {
                     // Another operator has already dropped or replayed the job.

@@ -82,7 +82,9 @@ package struct PageScope: Sendable {
         async let identity = snapshot.identity(of: id)
         let role = try await snapshot.effectiveRole(of: actor.user, in: id)
         let workspace = Workspace(id: id, identity: try await identity, role: role)
-        if role != nil || actor.isAdmin && workspace.identity != nil { update { $0.workspace = workspace } }
+        if role != nil || actor.roles.contains(.admin) && workspace.identity != nil {
+            update { $0.workspace = workspace }
+        }
     }
 
     /// Enters the organization or event that the path of an organizer's page names. The handler reports a wrong id.

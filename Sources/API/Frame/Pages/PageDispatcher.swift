@@ -194,7 +194,7 @@ package struct PageDispatcher: Sendable {
             }
             let reply =
                 if let guests { try await guests.submit(call, to: send, sessions) } else {
-                    try await confirmingLogin(call, send)
+                    try await confirmingLogin(call) { try await submit($0, to: send, for: route.sending) }
                 }
             return draft.saving(call.form, in: await response(reply, call))
         } catch {
@@ -225,6 +225,17 @@ package struct PageDispatcher: Sendable {
             let form = try await readFiles(route, request)?.form, form.files.isEmpty
         else { return [:] }
         return form.fields
+    }
+
+    private func submit(
+        _ call: PageCall,
+        to send: PageRoute.Handler,
+        for access: PageRoute.Access
+    ) async throws -> PageReply {
+        try await sessions.sessions.guardingAdminWrite(call.request, call.context) {
+            if case .admins = access { try await AdminWrite.current?.authorize() }
+            return try await send(call)
+        }
     }
 
     /// Runs a handler, and asks for the password if its action needs a recent login.

@@ -42,8 +42,12 @@ extension APIContext {
     /// The caller's user ID, or nil if there is none.
     package var optionalUser: UserID? { caller?.user }
 
-    /// Whether the caller may access all users' data.
-    package var isAdmin: Bool { caller?.role == .admin }
+    /// Whether the caller may access all users' data. Like `Actor.isAdmin`, it makes a write an admin's write.
+    package var isAdmin: Bool {
+        guard caller?.role == .admin else { return false }
+        AdminWrite.current?.noteUseOfRole()
+        return true
+    }
 
     /// Returns an ID from the path. A malformed ID gives 404.
     package func id<ID: Identifier>(_ name: String, as type: ID.Type = ID.self) throws(Problem) -> ID {

@@ -38,6 +38,9 @@ extension Operation {
             // The services decide which of their operations depend on the caller's login.
             kinds.formUnion([.recentLoginNeeded, .secondFactorNeeded])
         }
+        if access == .admins, !isRead, AdminWriteException.all[Endpoint(method: method, path: routerPath)] != .exempt {
+            kinds.insert(.recentLoginNeeded)
+        }
         if usesStore {
             kinds.formUnion([.unreadable, .overloaded, .noLeader, .stopping, .diskFull])
             if !isRead { kinds.insert(.outcomeUnknown) }

@@ -26,6 +26,8 @@ package final class SecurityMonitor: Service {
 
     /// The most tallies of one kind that name an account. Further accounts share one without a name.
     package static let maxAccountsPerAction = 20
+    /// The maximum number of tallies that name an admin's request, so that all fit into one commit after an outage.
+    private static let maxAdminWrites = 100
     private static let flushInterval = Duration.seconds(60)
     private static let flushesPerSweep = 60
     private static let bulkReadInterval = Duration.seconds(3_600)
@@ -87,6 +89,16 @@ package final class SecurityMonitor: Service {
         line(.notice, read.activity.name, ["account": caller.id, "client": client, "subject": source])
     }
 
+    /// Counts an admin's write whose entry is in no commit.
+    func adminWrite(_ tally: SecurityLog.Tally) {
+        count(tally, client: tally.client)
+        let fields: KeyValuePairs<String, String?> = [
+            "description": tally.action.phrase, "account": tally.actor?.description, "client": tally.client,
+            "apiKey": tally.keyID?.description,
+        ]
+        line(.notice, tally.action.name, fields)
+    }
+
     /// Writes a line for each sensitive action of a request that has taken effect, or may have.
     func report(_ entries: [SecurityEntry], requestID: String) async {
         guard !entries.isEmpty, let services else { return }
@@ -126,7 +138,12 @@ package final class SecurityMonitor: Service {
             {
                 key = Key(action: new.action, actor: nil)
             }
-            var tally = tallies[key] ?? SecurityLog.Tally(new.action, in: new.list, by: key.actor)
+            if tallies[key] == nil, new.action.name == AdminWrite.actionName,
+                tallies.keys.count(where: { $0.action.name == AdminWrite.actionName }) >= Self.maxAdminWrites
+            {
+                key = Key(action: .furtherAdminWrites, actor: nil)
+            }
+            var tally = tallies[key] ?? SecurityLog.Tally(key.action, in: new.list, by: key.actor)
             (tally.client, tally.keyID, tally.last) = (new.client, new.keyID, new.last)
             tally.count += new.count
             tallies[key] = tally
@@ -170,5 +187,7 @@ extension ActivityAction {
     static let actionRefused =
         ActivityAction("action-refused", "was refused an action: no recent login, no second factor, or too new a right")
     fileprivate static let loginThrottled = ActivityAction("login-throttled", "was refused: too many attempts")
+    fileprivate static let furtherAdminWrites =
+        ActivityAction(AdminWrite.actionName, "sent further requests as an admin; see the node's log")
     fileprivate static let backupRead = ActivityAction("backup-read", "read a page of a full backup")
 }

@@ -19,7 +19,7 @@ extension Sessions {
         return response
     }
 
-    func credential(of caller: Caller) -> ActingLogin.Credential {
+    private func credential(of caller: Caller) -> ActingLogin.Credential {
         if caller.key != nil { return .apiKey }
         if let session = caller.session, let user = caller.user { return .session(session, of: user) }
         // Outside a browser, an operator's token is never renewed, so it is as recent as its lifetime.
@@ -55,7 +55,7 @@ package struct LoginScope: RouterMiddleware {
         await sessions.acting(as: context.caller, context) {
             await ProblemMiddleware().handle(request, context: context) { request, context in
                 do {
-                    return try await next(request, context)
+                    return try await sessions.guardingAdminWrite(request, context) { try await next(request, context) }
                 } catch {
                     throw sessions.loginRefusal(for: error, context) ?? error
                 }

@@ -1,4 +1,5 @@
 internal import DomainAPIKeys
+internal import DomainAccounts
 internal import HTTPTypes
 package import Hummingbird
 internal import KVStore
@@ -104,6 +105,7 @@ package struct RequiredRole: RouterMiddleware {
         guard context.caller?.role == role || context.caller?.key?.isIndependent == true else {
             throw Problem.forbidden
         }
+        try await AdminWrite.current?.authorize()
         return try await next(request, context)
     }
 }

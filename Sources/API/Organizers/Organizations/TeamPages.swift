@@ -4,8 +4,15 @@ internal import APIPlatform
 internal import KVStore
 
 /// An organization's members and open invitations.
-struct TeamPages: OrganizerPageGroup {
-    let lookup: OrganizerLookup
+struct TeamPages: PageGroup {
+    private let platform: Platform
+    private let sessions: Sessions
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+        sessions = services.api.sessions
+    }
 
     private var organizations: Organizations { Organizations(platform.services) }
 
@@ -51,7 +58,8 @@ struct TeamPages: OrganizerPageGroup {
         let email: String
         let role: String
         let until: String
-        let link: String
+        /// Nil without a recent login.
+        let link: String?
     }
 
     private struct Team: Sendable {
@@ -70,6 +78,7 @@ struct TeamPages: OrganizerPageGroup {
             visit.role == .owner
             ? try await ListCursor { try await platform.teams.invitations(of: visit.id, $0, visit.actor) }.collect()
                 .map(\.record) : []
+        let showsLinks = open.isEmpty ? false : try await mayShowLinks(call, visit)
         let clock = EventTimeFormatter(zone: identity.profile.timeZone, now: platform.services.now)
         let view = Team(
             members: try await platform.teams.members(of: visit.id, visit.actor).map { MemberRow($0, visit) },
@@ -80,7 +89,7 @@ struct TeamPages: OrganizerPageGroup {
                     email: invitation.email,
                     role: invitation.role.label,
                     until: clock.text(invitation.expiresAt),
-                    link: platform.site + invitation.path
+                    link: showsLinks ? platform.site + invitation.path : nil
                 )
             },
             hasMail: platform.notifications.hasMail,
@@ -90,6 +99,16 @@ struct TeamPages: OrganizerPageGroup {
         var form = call.form
         form.suggest(OrganizationRole.manager.name, for: "role")
         return PageReply.page("organization-team", view, title: "Team: " + visit.name, form: form).uncached
+    }
+
+    /// The rest of the page needs no recent login, so the page asks for one only if the owner has requested the links.
+    private func mayShowLinks(_ call: PageCall, _ visit: OrganizationVisit) async throws -> Bool {
+        do {
+            return try await sessions.perform(.invitationTokens, of: visit.id.description, call.context) { true }
+        } catch let error as DomainError where Problem(error).matches(.recentLoginNeeded) && call.query["links"] == nil
+        {
+            return false
+        }
     }
 
     @Sendable private func invite(_ call: PageCall) async throws -> PageReply {

@@ -18,6 +18,7 @@ package struct TeamRoutes: RouteGroup {
     private let teams: Teams
     private let services: Services
     private let operators: Operators
+    private let sessions: Sessions
     private let alerts: OrganizerAlerts
 
     package init?(_ services: APIServices) {
@@ -25,6 +26,7 @@ package struct TeamRoutes: RouteGroup {
         teams = platform.teams
         self.services = platform.services
         operators = services.sessions.operators
+        sessions = services.sessions
         alerts = platform.organizerAlerts
     }
 
@@ -86,7 +88,10 @@ package struct TeamRoutes: RouteGroup {
                 for: .users(foreign: 403),
                 reply: .page(Self.invitation.stored)
             ) { call in
-                try await teams.invitations(of: call.id("id"), call.page, call.actor())
+                let id: OrganizationID = try call.id("id")
+                let page = try await teams.invitations(of: id, call.page, call.actor())
+                if page.items.isEmpty { return page }
+                return try await sessions.perform(.invitationTokens, of: id.description, call.context) { page }
             },
             Route(
                 .delete("/v1/organizations/{id}/invitations/{invitation}"),

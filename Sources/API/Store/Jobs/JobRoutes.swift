@@ -31,10 +31,12 @@ package struct JobRoutes: CoreRouteGroup {
     )
 
     private let jobs: Jobs
+    private let sessions: Sessions
 
     init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
         jobs = platform.jobs
+        sessions = services.sessions
     }
 
     var routes: [Route] {
@@ -56,11 +58,15 @@ package struct JobRoutes: CoreRouteGroup {
             Route(
                 .delete("/v1/jobs/{job}"),
                 "Deletes a job without running it.",
+                details:
+                    "With `security.staffLogins: strict`, only an operator's token deletes a job that is not dead.",
                 for: .admins,
                 texts: ["job": Self.id],
                 reply: .nothing
             ) { call in
-                try await jobs.drop(Self.id(call.context))
+                let id = try Self.id(call.context)
+                try sessions.requireMayDrop(id, call.context)
+                try await jobs.drop(id)
             },
             Route(
                 .post("/v1/jobs/{job}/replay"),

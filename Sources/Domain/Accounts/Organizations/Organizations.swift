@@ -147,7 +147,7 @@ public struct Organizations: Sendable {
             throw DomainError.notFound
         }
         let role = try await role(of: actor.user, in: id, snapshot)
-        guard actor.isAdmin || role != nil else { throw DomainError.forbidden }
+        guard role != nil || actor.isAdmin else { throw DomainError.forbidden }
         return try await snapshot.records(under: .members(id), page)
     }
 
@@ -289,8 +289,8 @@ public struct Organizations: Sendable {
     }
 
     private func requireOwner(_ id: OrganizationID, _ actor: Actor, _ transaction: Transaction) async throws {
-        if !actor.isAdmin {
-            guard try await role(of: actor.user, in: id, transaction) == .owner else { throw DomainError.forbidden }
+        guard try await role(of: actor.user, in: id, transaction) == .owner || actor.isAdmin else {
+            throw DomainError.forbidden
         }
         try await transaction.recordAction(of: actor.user, for: id)
     }

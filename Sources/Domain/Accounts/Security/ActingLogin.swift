@@ -23,7 +23,7 @@ package final class ActingLogin: Sendable {
     }
 
     private let credential: Credential
-    private let isStrict: Bool
+    let isStrict: Bool
     let client: String?
     private let state = Mutex(Findings())
 
@@ -34,6 +34,8 @@ package final class ActingLogin: Sendable {
     }
 
     package var findings: Findings { state.withLock { $0 } }
+
+    var isSession: Bool { if case .session = credential { true } else { false } }
 
     func note(_ entry: SecurityEntry) { state.withLock { $0.entries.append(entry) } }
 

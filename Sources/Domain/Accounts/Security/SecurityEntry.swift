@@ -1,7 +1,7 @@
 package import DomainCore
 internal import KVStore
 
-/// An entry of the security log. It names people only by id, and holds nothing that a client has typed.
+/// An entry of the security log. It names people only by id, and holds no body or query of a request.
 package struct SecurityEntry: Record, Hashable {
     /// Anybody can cause refusals, so they have their own list and cannot bury the actions.
     package enum List: UInt64, Sendable, CaseIterable {
@@ -42,6 +42,14 @@ package struct SecurityEntry: Record, Hashable {
         self.actor = actor
         self.timestamp = timestamp.rawValue
         at = timestamp.instant
+    }
+
+    init(_ tally: SecurityLog.Tally, at timestamp: Timestamp) {
+        self.init(tally.action, in: tally.list, by: tally.actor, at: timestamp)
+        at = tally.last ?? at
+        keyID = tally.keyID
+        client = tally.client
+        count = tally.count
     }
 
     /// The subject, if it is a user.

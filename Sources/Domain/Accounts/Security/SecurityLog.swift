@@ -51,12 +51,9 @@ package struct SecurityLog: Sendable {
         guard !tallies.isEmpty, database.level >= .staffLogins else { return }
         _ = try await database.transact { txn in
             let start = try await txn.startTimestamp()
-            for tally in tallies {
-                var entry = SecurityEntry(tally.action, in: tally.list, by: tally.actor, at: start)
-                entry.at = tally.last ?? entry.at
-                entry.keyID = tally.keyID
-                entry.client = tally.client
-                entry.count = tally.count
+            for (index, tally) in tallies.enumerated() {
+                // Tallies that differ only in their phrase or API key would otherwise have the same key.
+                var entry = SecurityEntry(tally, at: Timestamp(start.rawValue + UInt64(index)))
                 if let actor = tally.actor, try await txn.isErased(actor) { entry.client = nil }
                 try await txn.save(entry, replacing: nil)
             }

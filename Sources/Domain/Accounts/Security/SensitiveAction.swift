@@ -1,7 +1,7 @@
 /// An action that grants rights, moves money, or copies or erases much personal data.
 ///
 /// A service passes it to `Services.recordSensitive`, which checks the caller's login and writes the logs. Pages and
-/// routes call the same service, so neither can omit that.
+/// routes call the same service, so neither can omit that. ``AdminWrite`` covers all other writes of admins.
 package struct SensitiveAction: Sendable {
     /// What the caller must have proved, under `security.staffLogins: strict`.
     enum Proof: Sendable {
@@ -34,6 +34,7 @@ package struct SensitiveAction: Sendable {
     /// Nil if the action is not mailed, or if its capability sends a more detailed notification.
     let announcement: Announcement?
     private(set) var isInActivityLog = true
+    private(set) var isOnlyForStrictSites = false
 
     private init(_ name: String, _ phrase: String, needs proof: Proof = .recentLogin, mails: Announcement? = nil) {
         activity = ActivityAction(name, phrase)
@@ -44,6 +45,12 @@ package struct SensitiveAction: Sendable {
     private var securityLogOnly: Self {
         var action = self
         action.isInActivityLog = false
+        return action
+    }
+
+    private var onStrictSites: Self {
+        var action = securityLogOnly
+        action.isOnlyForStrictSites = true
         return action
     }
 
@@ -59,6 +66,8 @@ package struct SensitiveAction: Sendable {
         giftsExported, donorsExported, guestsExported, receiptsExported, booksExported, claimExported,
         commitmentsExported, lettersExported, reportExported, userExported,
         userErased, accountDeleted,
+        associateEngaged, reportRequested, reportScheduled, queryChanged, webhookSaved,
+        addressChanged(withPassword: false),
     ]
 
     // MARK: Roles
@@ -92,6 +101,9 @@ package struct SensitiveAction: Sendable {
     package static func joined(_ role: OrganizationRole) -> Self {
         Self("invitation-accepted", "joined the team as \(role.title)", needs: .nothing)
     }
+
+    /// An associate sees the addresses of the clients whom they serve.
+    package static let associateEngaged = Self("associate-engaged", "engaged an associate").onStrictSites
 
     // MARK: Money
 
@@ -141,4 +153,18 @@ package struct SensitiveAction: Sendable {
     package static let userExported = Self("user-exported", "exported a user's data")
     package static let userErased = Self("user-erased", "erased a user")
     package static let accountDeleted = Self("account-deleted", "deleted their account", needs: .password)
+
+    // MARK: Data that is sent later
+
+    package static let reportRequested = Self("report-requested", "requested a report").onStrictSites
+    package static let reportScheduled = Self("report-scheduled", "saved a schedule of reports").onStrictSites
+    /// The query's schedules mail the new result.
+    package static let queryChanged = Self("query-changed", "changed a saved query").onStrictSites
+    package static let webhookSaved = Self("webhook-saved", "added or changed a webhook").onStrictSites
+
+    /// Scheduled reports, digests and announcements follow the address. Every user can have a schedule.
+    package static func addressChanged(withPassword: Bool) -> Self {
+        Self("email-changed", "changed their email address", needs: withPassword ? .password : .recentLogin)
+            .onStrictSites
+    }
 }

@@ -16,6 +16,7 @@ extension Services {
         in txn: Transaction
     ) async throws {
         let login = ActingLogin.current
+        if action.isOnlyForStrictSites, login?.isStrict != true { return }
         try await login?.require(action.proof, for: organization, txn)
         if let organization, action.isInActivityLog {
             try await recordActivity(
@@ -41,7 +42,13 @@ extension Services {
         }
     }
 
-    /// The same for an action that changes nothing else, such as an export.
+    /// Checks the caller's login for an action, and writes nothing.
+    package func requireLogin(for action: SensitiveAction) async throws {
+        guard let login = ActingLogin.current, login.isStrict else { return }
+        _ = try await database.transact { try await login.require(action.proof, for: nil, $0) }
+    }
+
+    /// Checks and logs an action that changes nothing else, such as an export.
     package func recordSensitive(
         _ action: SensitiveAction,
         by actor: UserID,

@@ -196,6 +196,8 @@ public struct Accounts: Sendable {
             try Self.check(user.profile, now, storedEmail: old.profile.email)
             if let verified { try await Self.requireCurrent(verified, transaction) }
             if user.address != old.address {
+                let action = SensitiveAction.addressChanged(withPassword: verified != nil)
+                try await services.recordSensitive(action, by: id, in: transaction)
                 try await addressChanged(from: old, to: &user, wasVerified: verified != nil, transaction)
             }
             user.updatedAt = now

@@ -51,7 +51,7 @@ package struct YearlyStatements: Sendable {
             try check(year, profile)
             try requireMail(isApproved: await txn.isApproved(id))
             var mailing = StatementMailing(id, year: year, startedAt: try await txn.now())
-            if txn.level >= .quotas, !actor.isAdmin { mailing.author = actor.user }
+            if txn.level >= .quotas, !actor.roles.contains(.admin) { mailing.author = actor.user }
             mailing.isByDonorRecord = txn.level >= .receiptRegister
             if let last = try await txn.record(StatementMailing.self, at: mailing.key)?.record, !mailing.mayFollow(last)
             {

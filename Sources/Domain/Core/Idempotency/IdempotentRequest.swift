@@ -118,7 +118,8 @@ package struct IdempotentRequest {
             refusal = error
         }
         guard refusal.isFinal else { throw refusal }
-        return try await record(refusal)
+        // The record of a refusal is not an effect of the request.
+        return try await Database.$commitHook.withValue(nil) { try await record(refusal) }
     }
 
     private func record(_ refusal: DomainError) async throws -> RunResult {

@@ -49,6 +49,13 @@ package struct Associates: Sendable {
             engagement.isAccepted = old?.isAccepted == true || storesConsent && manager == user
             engagement.invitedBy = old?.invitedBy ?? (storesConsent ? manager : nil)
             if old == nil, manager != user {
+                try await services.recordSensitive(
+                    .associateEngaged,
+                    by: manager,
+                    for: organization,
+                    subject: user.rawValue,
+                    in: txn
+                )
                 let job = EngagementNotification(engagement, revision: try await txn.startTimestamp().rawValue)
                 try txn.schedule(job, at: Home(of: user), due: now)
             }

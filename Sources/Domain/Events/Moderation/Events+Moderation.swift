@@ -37,7 +37,9 @@ extension Events {
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`), or ``TransactionError``.
     package func listing(of id: EventID, under policy: SecurityPolicy, _ actor: Actor) async throws -> Listing {
         let event = try await event(id, visibleTo: actor).record
-        if !actor.isAdmin, try await !organizers.mayOrganize(actor.user, event, in: services.database.snapshot()) {
+        if !actor.roles.contains(.admin),
+            try await !organizers.mayOrganize(actor.user, event, in: services.database.snapshot())
+        {
             throw DomainError.forbidden
         }
         return try await listings(of: [event], under: policy)[0]

@@ -88,6 +88,13 @@ public struct Webhooks: Sendable {
         let key = secrets.random(Webhook.keyBytes)
         let committed = try await services.database.transact { txn in
             try await require(user, organization, txn)
+            try await services.recordSensitive(
+                .webhookSaved,
+                by: user,
+                for: organization,
+                subject: id.rawValue,
+                in: txn
+            )
             let known: [Stored<Webhook>] = try await txn.allRecords(under: NotificationKeys.webhooks(of: organization))
             guard known.count < Self.limit else {
                 throw DomainError(.conflict, "too-many-webhooks", "An organization has at most \(Self.limit) webhooks.")
@@ -165,6 +172,17 @@ public struct Webhooks: Sendable {
         let committed = try await services.database.transact { txn in
             let stored = try await find(id, user, txn)
             var webhook = try change(stored, try await txn.now())
+            var disabled = stored.record
+            disabled.status = .disabled
+            if webhook != stored.record, webhook != disabled {
+                try await services.recordSensitive(
+                    .webhookSaved,
+                    by: user,
+                    for: webhook.organization,
+                    subject: id.rawValue,
+                    in: txn
+                )
+            }
             if webhook.url != stored.record.url {
                 try await announce(&webhook, by: user, txn)
             } else if webhook.status == .active, stored.record.status != .active, services.database.level >= .realMoney

@@ -90,6 +90,15 @@ package struct ReportDefinitions: Sendable {
             definition.name = name ?? definition.name
             definition.query = query ?? definition.query
             if definition == found.record { return (definition, version) }
+            if definition.query != found.record.query {
+                try await access.services.recordSensitive(
+                    .queryChanged,
+                    by: user,
+                    for: definition.organization,
+                    subject: id.rawValue,
+                    in: txn
+                )
+            }
             definition.version += 1
             definition.updatedAt = try await txn.now()
             try await txn.save(definition, replacing: found.record)

@@ -69,6 +69,13 @@ package struct ReportSchedules: Sendable {
         let id: ReportScheduleID = try await access.mint(for: organization)
         return try await Requests(access.services).run(key, RequestSubject(.reportSchedule, id)) { txn in
             try await access.requireOrganizer(user, of: organization, in: txn)
+            try await access.services.recordSensitive(
+                .reportScheduled,
+                by: user,
+                for: organization,
+                subject: id.rawValue,
+                in: txn
+            )
             let now = try await txn.now()
             let zone = try await access.zone(named: draft.timeZone, of: organization, in: txn)
             var schedule = ReportSchedule(id, draft, timeZone: zone.name, by: user, at: now)
@@ -134,6 +141,17 @@ package struct ReportSchedules: Sendable {
             var schedule = found.record
             try await apply(change, to: &schedule, in: txn)
             if schedule == found.record { return (schedule, found.version) }
+            var paused = found.record
+            paused.pause(.requested)
+            if schedule != paused {
+                try await access.services.recordSensitive(
+                    .reportScheduled,
+                    by: user,
+                    for: schedule.organization,
+                    subject: id.rawValue,
+                    in: txn
+                )
+            }
             schedule.owner = user
             try await txn.save(schedule, replacing: found.record)
             if schedule.nextAt != found.record.nextAt { try await txn.scheduleRecheck(of: schedule) }

@@ -75,9 +75,11 @@ public struct Database: Sendable {
     ) async throws -> Committed<Value> {
         let value: Value
         let draft: TransactionDraft
+        var waitingHook: (any CommitHook)?
         do {
             if contention.needsLocks { try await transaction.lock(contention.keys, and: contention.ranges) }
             value = try await body(transaction)
+            if let hook = Self.commitHook { waitingHook = try await transaction.run(hook) }
             if let failure = transaction.lockFailure { throw failure }
             draft = transaction.draft
             do throws(FieldError) { try draft.validate() } catch { throw TransactionError.invalid(error) }
@@ -106,6 +108,7 @@ public struct Database: Sendable {
             if transaction.isOutdated, case .refused = error { throw OutdatedAttempt() }
             throw error
         }
+        waitingHook?.didCommit()
         if let scope { scope.advance(to: timestamp, by: transaction, sentIn: generation) } else { ReadScope.renew() }
         return Committed(value: value, at: timestamp)
     }

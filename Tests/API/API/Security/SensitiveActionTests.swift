@@ -11,7 +11,8 @@ import Testing
 
 /// Performs every sensitive action, first with an old login and then with a recent one.
 @Suite struct SensitiveActionTests {
-    /// `ACTION USER | ROUTE | PAGE [FIELDS]`. The steps build on each other.
+    /// `ACTION USER | ROUTE | PAGE [FIELDS]`. Fields after a `+` are added to those of the page. The steps build on
+    /// each other.
     private static let steps = """
         gifts-exported owner | GET {org}/gifts.csv | {org}/gifts.csv
         donors-exported owner | GET {org}/donors.csv | {org}/donors.csv
@@ -22,6 +23,15 @@ import Testing
         guests-exported owner | GET /events/{events}/guests/export | /organize/{events}/guests.csv
         commitments-exported owner | GET /events/{events}/commitments/export | /organize/{events}/commitments.csv
         report-exported owner | GET /reports/{reports}/file | /reports/{reports}/file
+        report-requested owner | POST /reports {"organizationId": "{organizations}", "report": "donations", "format": "csv"} \
+        | /reports/of/{organizations} report=donations&format=csv
+        report-scheduled owner | POST /report-schedules {"organizationId": "{organizations}", "report": "donations", \
+        "format": "csv", "start": "2090-01-02T10:00", "period": "all"} | /reports/of/{organizations}/schedules/new +start=2090-01-02T10:00
+        query-changed owner | PATCH /report-definitions/{report-definitions} {"query": "select at, id from gifts"} \
+        | /report-definitions/{report-definitions} +step=save&query=select at, id from gifts
+        webhook-saved owner | POST {org}/webhooks {"url": "https://example.org/new"} | {org}/webhooks url=https://example.org/new
+        associate-engaged owner | PUT {org}/associates/{tom} {"skills": []} | /dispatch/{organizations}/helpers/new person=tom
+        email-changed admin | PATCH /users/me {"email": "new@example.org"} | /me/settings +email=new@example.org
         invitation-sent owner | POST {org}/invitations {"email": "a@example.org", "role": "owner"} \
         | {org}/team email=a@example.org&role=owner
         member-role-set owner | PUT {org}/members/{tom} {"role": "manager"} | {org}/team/{tom} role=manager
@@ -80,7 +90,7 @@ import Testing
                 let parts = line.split(separator: " | ").map(String.init)
                 let words = parts[0].split(separator: " ").map(String.init)
                 let (action, stale, fresh) = (words[0], try #require(old[words[1]]), try #require(recent[words[1]]))
-                let before = try await scene.log().count
+                let before = try await Self.entries(scene).count
                 if usesPages {
                     let refused = try await Self.visit(parts[2], in: stale.browser)
                     #expect(
@@ -91,13 +101,13 @@ import Testing
                 } else {
                     expect(try await scene.send(parts[1], as: stale.user).code == "recent-login-needed", "\(action)")
                 }
-                expect(try await scene.log().count == before, "\(action)")
+                expect(try await Self.entries(scene).count == before, "\(action)")
 
                 let status =
                     usesPages
                     ? try await Self.visit(parts[2], in: fresh.browser).status
                     : try await scene.send(parts[1], as: fresh.user).status
-                let log = try await scene.log()
+                let log = try await Self.entries(scene)
                 #expect(status < 300 && log.count == before + 1, "\(action)")
                 #expect(log.first?["action"].string == action && log.first?["userId"].string == fresh.user.id)
             }
@@ -154,6 +164,11 @@ import Testing
         }
     }
 
+    /// Omits the entry of the team's page, to which some forms redirect.
+    private static func entries(_ scene: StaffScene) async throws -> [ReadJSON] {
+        try await scene.log().filter { $0["action"].string != "invitations-read" }
+    }
+
     /// Returns the values of the steps' placeholders.
     private static func prepare(
         _ scene: inout StaffScene,
@@ -180,6 +195,9 @@ import Testing
         guard parts.count == 2 else { return try await browser.open(parts[0]) }
         var form = Browser.WebForm(head: "", body: "", on: parts[0])
         form.fields = try await browser.open("/me/password").form().fields.filter { !$0.value.isEmpty }
-        return try await browser.send(form, URLText.fields(parts[1]))
+        if parts[1].hasPrefix("+") {
+            form = Browser.WebForm(head: "", body: try await browser.open(parts[0]).html, on: parts[0])
+        }
+        return try await browser.send(form, URLText.fields(String(parts[1].trimmingPrefix("+"))))
     }
 }

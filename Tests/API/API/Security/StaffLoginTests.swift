@@ -81,7 +81,7 @@ import Testing
         }
     }
 
-    @Test func blockingAnOwnerIsSensitiveButBlockingADonorIsNot() async throws {
+    @Test func blockingAnOwnerHasItsOwnEntry() async throws {
         try await StaffScene.run { scene in
             let olga = try await Self.charity(scene).owner
             let (ada, dan) = (try await scene.client.user("ada"), try await scene.client.user("dan"))
@@ -90,8 +90,9 @@ import Testing
             scene.wait(minutes: 15)
             let recent = try await scene.signIn(ada).user
             for step in ["block", "unblock"] {
+                try await scene.must("POST /users/\(dan.id)/\(step)", as: recent)
+                expect(try await scene.log().first?["action"].string == "admin-write")
                 let before = try await scene.log().count
-                try await scene.must("POST /users/\(dan.id)/\(step)", as: old)
                 expect(try await scene.send("POST /users/\(olga.id)/\(step)", as: old).code == "recent-login-needed")
                 try await scene.must("POST /users/\(olga.id)/\(step)", as: recent)
                 let log = try await scene.log()

@@ -20,6 +20,11 @@ struct StaffScene {
     let client: TestServer.Client
     private var recoveryCodes: [String: [String]] = [:]
 
+    init(site: MailedSite, client: TestServer.Client) {
+        self.site = site
+        self.client = client
+    }
+
     static func run(isStrict: Bool = true, _ script: @Sendable (inout StaffScene) async throws -> Void) async throws {
         var policy = SecurityPolicy()
         policy.hasStrictStaffLogins = isStrict
@@ -64,6 +69,15 @@ struct StaffScene {
         return Person(user: renewed, browser: browser)
     }
 
+    /// Returns a new admin whose login is no longer recent.
+    mutating func oldAdmin() async throws -> Person {
+        let user = try await client.user("theadmin")
+        try await promote(user)
+        let person = try await signIn(user)
+        wait(minutes: 15)
+        return person
+    }
+
     // MARK: Requests
 
     /// Sends `METHOD /path [BODY]` below `/v1`, by default as the operator.
@@ -74,6 +88,8 @@ struct StaffScene {
         headers[.authorization] = user?.authorization
         if parts[1].hasSuffix("/roles") {
             headers[.ifMatch] = try await client.send(.get, "/v1" + parts[1].dropLast(6)).headers[.eTag]
+        } else if parts[0] == "PATCH" || parts[1].hasPrefix("/config/") {
+            headers[.ifMatch] = try await client.send(.get, "/v1" + parts[1], headers).headers[.eTag]
         }
         let method = try #require(HTTPRequest.Method(parts[0]))
         return try await client.send(

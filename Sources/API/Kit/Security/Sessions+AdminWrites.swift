@@ -1,0 +1,64 @@
+internal import DomainAPIKeys
+internal import DomainAccounts
+package import DomainCore
+internal import HTTPTypes
+package import Hummingbird
+internal import KVStore
+
+extension Sessions {
+    /// Runs a route or a form. If an admin writes to a strict site, it runs under an `AdminWrite`.
+    package func guardingAdminWrite<Value>(
+        _ request: Request,
+        _ context: APIContext,
+        _ handle: () async throws -> Value
+    ) async throws -> Value {
+        guard let write = adminWrite(request, context) else { return try await handle() }
+        do {
+            let value = try await Database.$commitHook.withValue(write) { try await handle() }
+            let isRefused = (value as? Response).map { $0.status.kind == .clientError } ?? false
+            if let unlogged = write.end(), !isRefused { securityLog.adminWrite(unlogged) }
+            return value
+        } catch {
+            // After a timeout, the write may have taken effect.
+            let isUnknown = (error as? Problem)?.status == .gatewayTimeout || error as? TransactionError == .unknown
+            if let unlogged = write.end(), isUnknown { securityLog.adminWrite(unlogged) }
+            throw error
+        }
+    }
+
+    private func adminWrite(_ request: Request, _ context: APIContext) -> AdminWrite? {
+        guard let caller = context.caller, caller.role == .admin || caller.key?.isIndependent == true, isStrict,
+            let endpoint = Authentication.endpoint(request, context), endpoint.method != .get,
+            let login = ActingLogin.current, let database = users?.accounts.services.database
+        else { return nil }
+        let exception = AdminWriteException.all[endpoint]
+        if exception == .exempt { return nil }
+        let phrase = "sent \(endpoint.method.rawValue) \(Self.loggedPath(of: endpoint, context))"
+        var tally = SecurityLog.Tally(ActivityAction(AdminWrite.actionName, phrase), in: .actions, by: caller.user)
+        (tally.keyID, tally.client, tally.count) = (caller.key?.id.rawValue, context.remoteAddress, 1)
+        return AdminWrite(tally, login, database, isRepair: exception == .repair)
+    }
+
+    /// Fills in ids, and the names of settings, teams, namespaces and jobs. Another parameter could be a secret.
+    private static func loggedPath(of endpoint: Endpoint, _ context: APIContext) -> String {
+        let segments = endpoint.path.split(separator: "/").map { segment -> Substring in
+            let name = String(segment.dropFirst().dropLast())
+            guard segment.hasPrefix("{"), let value = context.parameters.get(name),
+                UInt64(value) != nil || ["name", "namespace", "job"].contains(name)
+            else { return segment }
+            return value.prefix(100)
+        }
+        return "/" + segments.joined(separator: "/")
+    }
+
+    /// Refuses to let a session delete a waiting job. Any job may be a step towards the announcement of a sensitive
+    /// action, and a hold of effects keeps it waiting.
+    package func requireMayDrop(_ job: JobID, _ context: APIContext) throws(Problem) {
+        guard isStrict, job.due != nil, context.caller?.session != nil || context.caller?.operatorLogin != nil else {
+            return
+        }
+        throw .forbidden.detailed(
+            "A waiting job may announce a change to other admins or owners. Only the operator can delete it, with galactl."
+        )
+    }
+}

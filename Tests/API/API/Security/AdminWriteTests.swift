@@ -1,0 +1,79 @@
+import Domain
+import HTTPTypes
+import ModelStore
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APIKit
+@testable import APITestSupport
+@testable import KVStore
+
+@Suite struct AdminWriteTests {
+    private static let hold = #"PUT /config/effects {"value": "hold"}"#
+
+    @Test(arguments: [false, true]) func aSettingNeedsARecentLoginOnlyOnAStrictSite(isStrict: Bool) async throws {
+        try await StaffScene.run(isStrict: isStrict) { scene in
+            let old = try await scene.oldAdmin().user
+            expect(try await scene.send(Self.hold, as: old).status == (isStrict ? 403 : 200))
+            try await scene.must(Self.hold, as: scene.signIn(old).user)
+            expect(try await scene.adminWrites() == (isStrict ? ["sent PUT /v1/config/effects"] : []))
+        }
+    }
+
+    @Test func aSessionCannotDropAnAnnouncement() async throws {
+        try await StaffScene.run { scene in
+            let witness = try await scene.oldAdmin().user
+            let thief = try await scene.signIn(witness).user
+            _ = try await scene.site.mails(to: "theadmin@example.org")
+            try await scene.promote(scene.client.user("eve"), by: thief)
+            let jobs = try #require(try await scene.send("GET /jobs").json["items"].array)
+            #expect(jobs.contains { $0["kind"].string == "security-change" })
+            for job in jobs {
+                expect(try await scene.send("DELETE /jobs/\(job["id"].string ?? "")", as: thief).code == "forbidden")
+            }
+            expect(try await scene.site.mails(to: "theadmin@example.org", "site-security-change").count == 1)
+        }
+    }
+
+    @Test func theEntryOfADeletionFitsOnAFullDisk() async throws {
+        try await StaffScene.run { scene in
+            _ = try await scene.client.user("ada")
+            let job = try await scene.send("GET /jobs?kind=user-signed-up").json["items"][0]["id"].string ?? ""
+            scene.site.server.backend.fillDisk { $0.mayUseReserve }
+            try await scene.must("DELETE /jobs/\(job)")
+            expect(try await scene.send(Self.hold).code == "disk-full")
+            expect(try await scene.adminWrites() == ["sent DELETE /v1/jobs/\(job)"])
+        }
+    }
+
+    @Test func repairsNeedNoStoreAndAreLoggedLater() async throws {
+        try await StaffScene.run { scene in
+            let paths = ["/cluster/nodes/1/drain", "/cluster/nodes/1/undrain"]
+            scene.site.server.backend.failures.noLeader = 1_000
+            for path in paths { try await scene.must("POST " + path) }
+            await scene.site.server.users.securityLog.flush()
+            scene.site.server.backend.failures = .none
+            expect(try await scene.adminWrites().sorted() == paths.map { "sent POST /v1" + $0 })
+        }
+    }
+
+    @Test func anAdminsWorkInTheirOwnTeamNeedsNoRecentLogin() async throws {
+        try await StaffScene.run { scene in
+            let (old, olga) = (try await scene.oldAdmin().user, try await scene.client.user("olga"))
+            for (owner, status) in [(old, 200), (olga, 403)] {
+                let id = try await scene.must(#"POST /organizations {"name": "Water"}"#, as: owner)
+                expect(try await scene.send(#"PATCH /organizations/\#(id) {"name": "Air"}"#, as: old).status == status)
+                let event = try await scene.client.event(as: owner)
+                expect(try await scene.send("POST /events/\(event)/cancel", as: old).status == status)
+            }
+            expect(try await scene.adminWrites().isEmpty)
+        }
+    }
+}
+
+extension StaffScene {
+    fileprivate func adminWrites() async throws -> [String] {
+        try await log().filter { $0["action"].string == "admin-write" }.compactMap { $0["description"].string }
+    }
+}
