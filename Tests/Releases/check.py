@@ -25,6 +25,8 @@ from harness import Failed  # isort: skip (`promises` puts it on the path)
 HERE = pathlib.Path(__file__).resolve().parent
 # How long a response may differ while leaders change.
 SETTLING_SECONDS = 5
+# They were recorded with the basic login rules, which their other checks keep, but `galactl setup` made sites strict.
+STRICT_RELEASES = ["acea2bb1"]
 
 
 def replay(folder, session):
@@ -74,7 +76,8 @@ def report(folder, check, breaks):
 
 
 def check_data(folder, programs):
-    return replay(folder, folder.upgraded(programs))
+    flags = ["--security-staff-logins", "strict"] if folder.path.name in STRICT_RELEASES else []
+    return replay(folder, folder.upgraded(programs, *flags))
 
 
 def check_finalized(folder, programs):

@@ -53,7 +53,7 @@ class Folder:
             archive.extractall(directory)
 
     @contextlib.contextmanager
-    def upgraded(self, programs):
+    def upgraded(self, programs, *flags):
         """Starts the programs on the stored data. Yields a player, and each step with its part."""
         nodes = self.start["nodes"]
         # The first release had no jobs.
@@ -62,7 +62,7 @@ class Folder:
             self.unpack("data", deployment.directory)
             if "restore" in self.start:
                 self.unpack("backup", deployment.directory)
-            deployment.start()
+            deployment.start(*flags)
             # `run` is part of every new name, so that none collides with a stored one.
             variables = {**self.start["variables"], "run": "r" + secrets.token_hex(4)}
             yield Player(deployment, variables), [(part, step) for part in parts for step in self.steps(part)]
