@@ -45,6 +45,7 @@ package struct APIKeys: Sendable {
                 guard try await txn.creatorRole(of: key) ?? .member >= .manager else { throw DomainError.notManager }
                 try await txn.recordAction(of: actor.user, for: organization)
             }
+            if key.scopes.contains(.backup) { txn.allowDiskReserve() }
             try await txn.insert(key)
             try await record(.apiKeyCreated, of: key, by: actor, txn)
             return key

@@ -14,6 +14,8 @@ package struct BackupDestination: Hashable, Sendable {
 ///
 /// From ``FeatureLevel/backupDestinations`` on, a record outlives restores and recoveries, so that the cluster misses
 /// a follower that nobody has started again.
+///
+/// The records may use the disk reserve: a full cluster still deletes, and its backup must go on.
 package struct BackupFollowers: Sendable {
     package static let maxDestinations = 16
 
@@ -64,6 +66,7 @@ package struct BackupFollowers: Sendable {
             throw DomainError.upgradeNotFinished
         }
         _ = try await database.transact { txn in
+            txn.allowDiskReserve()
             let key = FollowerRecord.key(of: next.id)
             let found = try await txn.record(FollowerRecord.self, at: key).map(destination)
             let known = found.flatMap { $0.continues ? $0.record : nil }
@@ -96,6 +99,7 @@ package struct BackupFollowers: Sendable {
     package func requestFullBackup(of id: String?) async throws -> Timestamp {
         guard hasDestinations else { throw DomainError.upgradeNotFinished }
         return try await database.transact { txn in
+            txn.allowDiskReserve()
             let records = try await destinations(in: txn).map(\.record).filter { id == nil || $0.id == id }
             guard !records.isEmpty else {
                 let detail = "The cluster expects no such destination. Start galactl backup follow first."
@@ -113,6 +117,7 @@ package struct BackupFollowers: Sendable {
     /// Stops expecting one destination, or all. A follower that runs begins a new history.
     package func forget(_ id: String? = nil) async throws {
         _ = try await database.transact { txn in
+            txn.allowDiskReserve()
             for record in try await stored(in: txn).map(\.record) where id == nil || record.id == id {
                 txn.delete(FollowerRecord.key(of: record.id))
                 try await txn.resolveIncidents(of: record)
@@ -127,6 +132,7 @@ package struct BackupFollowers: Sendable {
     }
 
     private func endHistories(before end: Timestamp, in txn: Transaction) async throws(TransactionError) {
+        txn.allowDiskReserve()
         for found in try await stored(in: txn) where found.version < end && !found.record.hasEnded {
             var record = found.record
             record.hasEnded = true

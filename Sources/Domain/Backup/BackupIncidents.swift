@@ -86,6 +86,7 @@ package actor BackupIncidents {
 
     private static func apply(_ followers: BackupFollowers, raising due: Set<String>) async throws {
         _ = try await followers.database.transact { txn in
+            txn.allowDiskReserve()
             let now = try await txn.startTimestamp()
             for finding in try await findings(followers, in: txn, at: now) {
                 guard let detail = finding.detail else {
@@ -159,6 +160,7 @@ package actor BackupIncidents {
     private func record(_ kind: Incident.Kind, subject: String, _ detail: String?) async throws {
         guard followers.hasDestinations else { throw DomainError.upgradeNotFinished }
         _ = try await followers.database.transact { txn in
+            txn.allowDiskReserve()
             guard let detail else { return try await txn.resolve(kind, subject: subject) }
             try await txn.raise(Incident(kind, subject: subject, detail, at: txn.now()))
         }

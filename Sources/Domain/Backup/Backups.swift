@@ -48,6 +48,7 @@ package struct Backups: Sendable {
     package func complete(_ timestamp: Timestamp, isOnDataDisk: Bool = false) async throws {
         if database.level >= .realMoney {
             _ = try await database.transact { txn in
+                txn.allowDiskReserve()
                 var latest = try await txn.record(LatestBackup.self, at: LatestBackup.key)?.record ?? LatestBackup()
                 guard latest.timestamp < timestamp else { return }
                 latest.timestamp = timestamp

@@ -152,6 +152,7 @@ package struct OrganizationProfiles: Sendable {
     /// - Parameter png: A picture that the platform has encoded itself, because it is served as it is.
     package func setLogo(_ png: [UInt8]?, of id: OrganizationID, _ actor: Actor) async throws {
         _ = try await services.database.transact { txn in
+            if png == nil { txn.allowDiskReserve() }
             try await services.requireOwner(of: id, actor, txn)
             guard try await txn.record(OrganizationLogo.self, at: OrganizationLogo.key(id))?.record.png != png else {
                 return

@@ -256,6 +256,7 @@ extension Meetings {
         let number = try await services.ids.mint(1)[0]
         let key = MeetingKeys.attendee(attendee, of: id)
         _ = try await services.database.transact { txn in
+            txn.allowDiskReserve()
             let meeting = try await organized(id, by: user, in: txn).meeting
             let stored = try await txn.record(MeetingAttendee.self, at: key)?.record
             if stored == nil || stored?.user != nil { try meeting.requireNotArchived() }

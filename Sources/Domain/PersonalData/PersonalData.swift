@@ -116,6 +116,7 @@ package struct PersonalData: Sendable {
             }
         }
         return try await services.database.transact { txn -> Revocation? in
+            txn.allowDiskReserve()
             let now = try await txn.now()
             if var erasure = try await txn.record(Erasure.self, at: Erasure.key(of: user))?.record {
                 erasure.restart(at: now)
@@ -159,6 +160,7 @@ package struct PersonalData: Sendable {
             let progress = try await advance(stored.record)
             do {
                 _ = try await services.database.transact { txn in
+                    txn.allowDiskReserve()
                     txn.check(Erasure.key(of: user).bytes, .hasVersion(stored.version))
                     try await progress.write(in: txn)
                 }

@@ -201,6 +201,7 @@ package final class Reports: Sendable {
     /// - Throws: ``DomainError`` `not-found`, or `forbidden` for a recipient; or ``TransactionError``.
     package func delete(_ id: ReportID, by user: UserID) async throws {
         _ = try await services.database.transact { txn in
+            txn.allowDiskReserve()
             let (found, isOrganizer) = try await find(id, for: user, in: txn)
             guard isOrganizer else { throw DomainError.forbidden }
             try await remove(found.record, in: txn)

@@ -63,9 +63,16 @@ extension Accounts {
         try await openSession(candidate, code: nil)
     }
 
-    /// - Parameter code: The second factor's code. Ignored if the user has none.
+    /// - Parameters:
+    ///   - code: The second factor's code. Ignored if the user has none.
+    ///   - isReplacement: Whether the caller ends another session for it. It may then use the disk reserve, because
+    ///     taking access away can need a recent login.
     /// - Throws: also ``wrongCode`` and ``TooManyAttempts``.
-    package func openSession(_ candidate: LoginCandidate, code: OneTimeCode?) async throws -> SessionGrant {
+    package func openSession(
+        _ candidate: LoginCandidate,
+        code: OneTimeCode?,
+        isReplacement: Bool = false
+    ) async throws -> SessionGrant {
         let session: SessionID = try await services.ids.mint()
         let user = candidate.user
         let (token, makeFamily) = SessionFamily.open(session, of: user, secrets)
@@ -75,6 +82,7 @@ extension Accounts {
             guard credentials.passwordHash == candidate.passwordHash else { throw Self.sessionEnded }
             // Before the second step: a wrong code must be counted whenever the right one would be accepted.
             try await Self.allowDiskReserve(ifAdmin: user, transaction)
+            if isReplacement { transaction.allowDiskReserve() }
             let step = try await secondStep(code, of: user, transaction)
             guard step != .failed else { return nil }
             try await Self.evictSessions(user, now, transaction)

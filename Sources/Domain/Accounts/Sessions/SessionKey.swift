@@ -71,7 +71,13 @@ extension Accounts {
             let credentials = try await snapshot.record(Credentials.self, at: .credentials(key.user)),
             let user = try await snapshot.record(User.self, at: .user(key.user))
         else { throw Self.sessionEnded }
-        if family.record.needsExtension(at: now) { try await prolong(key) }
+        if family.record.needsExtension(at: now) {
+            do {
+                try await prolong(key)
+            } catch TransactionError.diskFull {
+                // The session is still valid, and its user may need it to take access away.
+            }
+        }
         let roles = roles(user.record.roles, in: family.record)
         return SessionMember(user: user.record, epoch: credentials.record.epoch, roles: roles)
     }

@@ -60,6 +60,7 @@ extension Receipts {
     /// - Throws: `not-found`, `forbidden`, `storage-quota-exceeded`, `upgrade-not-finished`.
     package func setSignature(_ png: [UInt8]?, of id: OrganizationID, by user: UserID) async throws {
         _ = try await database.transact { txn in
+            if png == nil { txn.allowDiskReserve() }
             try await services.requireOwner(of: id, Actor(user: user, roles: []), txn)
             guard txn.level >= .signatures else { throw DomainError.upgradeNotFinished }
             var settings = try await txn.receiptSettings(of: id) ?? ReceiptSettings()

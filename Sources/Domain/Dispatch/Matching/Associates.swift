@@ -72,6 +72,7 @@ package struct Associates: Sendable {
     /// - Throws: `not-found`, or a store error.
     package func dismiss(_ user: UserID, from organization: OrganizationID, by caller: UserID) async throws {
         let request = try await services.database.transact { txn in
+            txn.allowDiskReserve()
             if caller != user {
                 try await services.requireManager(caller, of: organization, txn)
             } else if try await txn.engagement(of: user, in: organization) != nil {

@@ -130,6 +130,7 @@ package struct GiftImports: Sendable {
     /// Deletes an import that has not been confirmed.
     package func discard(_ id: GiftImportID, by user: UserID) async throws {
         _ = try await context.database.transact { txn in
+            txn.allowDiskReserve()
             let upload = try await find(id, user, txn).record
             guard upload.status == .preview else { throw upload.illegalTransition }
             try await txn.discard(upload)

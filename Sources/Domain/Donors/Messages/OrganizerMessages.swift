@@ -87,6 +87,7 @@ package struct OrganizerMessages: Sendable {
     /// Stops a message. Mails that the mail server has not taken yet are dropped. Idempotent.
     package func stop(_ id: OrganizerMessageID, of organization: OrganizationID, by user: UserID) async throws {
         _ = try await context.database.transact { txn in
+            txn.allowDiskReserve()
             try await context.authorize(user, for: organization, in: txn)
             var message = try await txn.organizerMessage(id, of: organization)
             guard !message.isOver else { return }

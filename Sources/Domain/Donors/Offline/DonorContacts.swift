@@ -75,6 +75,7 @@ package struct DonorContacts: Sendable {
     /// Deletes a contact's name and addresses. Their gifts stay, without a donor. Idempotent.
     package func delete(_ id: DonorID, of organization: OrganizationID, by user: UserID) async throws {
         _ = try await context.database.transact { txn in
+            txn.allowDiskReserve()
             try await context.authorize(user, for: organization, in: txn)
             let book = try await DonorBook(of: organization, in: txn, context)
             try await book.reader.load([id])

@@ -83,6 +83,7 @@ extension Events {
             if let new {
                 try await quotas.charge(new.large.count + new.small.count, at: file, to: user, in: txn)
             } else {
+                txn.allowDiskReserve()
                 try await txn.releaseStorage(at: file)
             }
             event.picture = new?.picture

@@ -89,6 +89,8 @@ package struct MeetingCalendars: Sendable {
         return try await meetings.requests.run(key, .init(.calendarFeed, user)) { txn in
             guard try await !txn.isErased(user) else { throw DomainError.notFound }
             let feed = CalendarFeed(secret: secret, createdAt: try await txn.now())
+            // Replacing a feed ends the access through its old URL.
+            if try await txn.get(CalendarFeed.key(of: user).bytes) != nil { txn.allowDiskReserve() }
             txn.put(feed, at: CalendarFeed.key(of: user))
             return answer(url(of: feed, user))
         }

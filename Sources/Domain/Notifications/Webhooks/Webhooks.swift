@@ -158,6 +158,7 @@ public struct Webhooks: Sendable {
     /// - Throws: ``DomainError`` (`not-found`, `precondition-failed`), or ``TransactionError``.
     public func remove(_ id: WebhookID, ifVersion version: Timestamp, by user: UserID) async throws {
         _ = try await services.database.transact { txn in
+            txn.allowDiskReserve()
             let stored = try await find(id, user, txn)
             guard stored.version == version else { throw DomainError.stale }
             try await txn.remove(stored.record)
@@ -183,6 +184,8 @@ public struct Webhooks: Sendable {
                     in: txn
                 )
             }
+            let isDisabled = stored.record.status == .active && webhook.status != .active
+            if isDisabled || webhook.key != stored.record.key { txn.allowDiskReserve() }
             if webhook.url != stored.record.url {
                 try await announce(&webhook, by: user, txn)
             } else if webhook.status == .active, stored.record.status != .active, services.database.level >= .realMoney

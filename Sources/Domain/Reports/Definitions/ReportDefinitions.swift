@@ -112,6 +112,7 @@ package struct ReportDefinitions: Sendable {
     /// - Throws: ``DomainError`` `not-found` or `definition-in-use`; or ``TransactionError``.
     package func delete(_ id: ReportDefinitionID, by user: UserID) async throws {
         _ = try await database.transact { txn in
+            txn.allowDiskReserve()
             let definition = try await find(id, user, txn).record
             let index = ReportKeys.schedules(of: definition.organization)
             for entry in try await txn.allRecords(ReportIndexEntry.self, under: index) {

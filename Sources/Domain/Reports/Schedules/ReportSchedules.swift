@@ -152,6 +152,9 @@ package struct ReportSchedules: Sendable {
                     in: txn
                 )
             }
+            let isPaused = found.record.pauseReason == nil && schedule.pauseReason != nil
+            let losesRecipients = Set(schedule.recipients).isStrictSubset(of: found.record.recipients)
+            if isPaused || losesRecipients { txn.allowDiskReserve() }
             schedule.owner = user
             try await txn.save(schedule, replacing: found.record)
             if schedule.nextAt != found.record.nextAt { try await txn.scheduleRecheck(of: schedule) }
@@ -197,7 +200,10 @@ package struct ReportSchedules: Sendable {
     ///
     /// - Throws: ``DomainError`` `not-found`, or ``TransactionError``.
     package func delete(_ id: ReportScheduleID, by user: UserID) async throws {
-        _ = try await database.transact { txn in try await txn.remove(find(id, user, txn).record) }
+        _ = try await database.transact { txn in
+            txn.allowDiskReserve()
+            try await txn.remove(find(id, user, txn).record)
+        }
     }
 
     // MARK: Validation

@@ -10,6 +10,7 @@ extension SupportCases {
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `upgrade-not-finished`), or a store error.
     package func erase(_ id: SupportCaseID, by actor: Actor) async throws {
         _ = try await services.database.transact { txn in
+            txn.allowDiskReserve()
             guard let found = try await txn.supportCase(following: id) else { throw DomainError.notFound }
             guard try await role(of: actor, in: found, txn) == .agent else { throw DomainError.forbidden }
             try requireMailLevel()

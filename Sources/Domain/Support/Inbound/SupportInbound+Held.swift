@@ -43,7 +43,10 @@ extension SupportInbound {
     /// Deletes a held mail with its original. Idempotent.
     package func discard(_ id: SupportCaseID, by actor: Actor) async throws {
         try actor.require(.agent)
-        _ = try await services.database.transact { try await $0.removeHeldMail(id) }
+        _ = try await services.database.transact { txn in
+            txn.allowDiskReserve()
+            _ = try await txn.removeHeldMail(id)
+        }
     }
 
     /// Opens a case for a held mail, without an acknowledgement. Idempotent.

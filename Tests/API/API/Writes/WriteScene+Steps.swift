@@ -117,6 +117,8 @@ extension WriteScene {
         if operation?.access == .nobody { headers.append(contentsOf: try Self.signatures(of: body)) }
         headers[.contentType] = mediaType
         let method = try #require(HTTPRequest.Method(step.verb))
+        if FullDiskPromises.include(step) { backend.fillDiskToReserve() }
+        defer { backend.freeDisk() }
         let response = try await client.send(method, uri, headers, body: body)
         #expect(response.status < 500, "\(step.origin): \(response.text)")
         guard response.status < 300 else { throw Refusal(text: response.text) }
