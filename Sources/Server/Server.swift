@@ -118,6 +118,7 @@ struct Server {
                 webhook: configuration.outgoing.incidentWebhook
             )
             watchers.append(AfterRestore(gate: money.restoreGate, service: monitor))
+            watchers.append(AfterRestore(gate: money.restoreGate, service: http.accessPublisher(money)))
         }
         var cardServices: [any Service] = cards.map { [$0.service] } ?? []
         if let cards, let settings = platform?.money.configuration.settings {

@@ -105,6 +105,7 @@ public struct HTTPService: Service {
         }
         let services = APIServices(
             sessions: sessions,
+            inspector: inspector,
             signUps: signUps,
             passwordResets: RateLimiter(.init(name: "password-reset", quota: 30, windowSeconds: 60), now: options.now),
             wrongPromoCodes: RateLimiter(PromoCodeLimit.policy, now: options.now),
@@ -223,6 +224,11 @@ public struct HTTPService: Service {
         FindingMonitor(platform, gracePeriod: gracePeriod, webhook: webhook, logger: logger) { [pages = pageServices] in
             await Findings(pages.inspector, platform, groups: pages.groups, hasSite: pages.api.hasSite)
         }
+    }
+
+    /// Returns the service that lets other nodes compare their accounts, token keys and login rules with this node's.
+    package func accessPublisher(_ platform: Platform) -> any Service {
+        AccessComparison(platform, pageServices.api.sessions, pageServices.inspector)
     }
 
     /// Returns the application, which tests can call without a listening socket.

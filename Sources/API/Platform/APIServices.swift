@@ -3,6 +3,7 @@ package import APIKit
 /// The dependencies of the capabilities' routes.
 package final class APIServices: Sendable {
     package let sessions: Sessions
+    package let inspector: any ClusterInspector
     /// Limits sign-ups per client address.
     package let signUps: RateLimiter
     /// Limits password reset requests and completions per client address. Shared by the pages and the API.
@@ -24,6 +25,7 @@ package final class APIServices: Sendable {
 
     package init(
         sessions: Sessions,
+        inspector: any ClusterInspector,
         signUps: RateLimiter,
         passwordResets: RateLimiter,
         wrongPromoCodes: RateLimiter,
@@ -36,6 +38,7 @@ package final class APIServices: Sendable {
         hasSite: Bool = true
     ) {
         self.sessions = sessions
+        self.inspector = inspector
         self.signUps = signUps
         self.passwordResets = passwordResets
         self.wrongPromoCodes = wrongPromoCodes
@@ -49,6 +52,6 @@ package final class APIServices: Sendable {
     }
 
     package var core: CoreServices {
-        CoreServices(sessions: sessions, hasTransactions: hasTransactions, platform: platform)
+        CoreServices(sessions: sessions, inspector: inspector, hasTransactions: hasTransactions, platform: platform)
     }
 }

@@ -92,6 +92,16 @@ import Testing
         }
     }
 
+    @Test func accessSettingsMayDifferDuringARotation() async throws {
+        try await Scene.run { scene, monitors async throws in
+            let differing = [SetupCheck("access-settings", .warning, "the token keys differ")]
+            await scene.play([1: differing, 2: differing], rounds: 30, on: monitors)
+            expect(await scene.incidents() == [])
+            await scene.play([1: differing, 2: differing], rounds: 1, on: monitors)
+            expect(await scene.incidents() == ["access-settings"])
+        }
+    }
+
     @Test func aDiskIsMailedAgainWhenItIsFullAndOnlyItsOwnNodeEndsThat() async throws {
         try await Scene.run { scene, monitors async throws in
             for (status, count) in [(SetupCheck.Status.warning, 1), (.failed, 2)] {

@@ -76,7 +76,8 @@ actor FindingMonitor: Service {
         for (key, problem) in found {
             var progress = problems[key] ?? Progress(problem: problem)
             progress.problem = problem
-            if progress.rounds >= Self.roundsPerGracePeriod, !holdsEffects { await report(&progress, findings) }
+            let graceRounds = Self.roundsPerGracePeriod * problem.rule.gracePeriods
+            if progress.rounds >= graceRounds, !holdsEffects { await report(&progress, findings) }
             progress.rounds += 1
             problems[key] = progress
         }

@@ -17,6 +17,8 @@ package enum CheckCatalog {
         package let scope: Scope
         /// Whether a warning is an incident too. A later failure is then a new one.
         package var includesWarnings = false
+        /// How many grace periods the problem must last.
+        package var gracePeriods = 1
 
         package func kind(_ severity: Incident.Severity) -> Incident.Kind {
             let remedy = "Ask the operator to remove the cause, and to check the result with galactl doctor."
@@ -53,6 +55,15 @@ package enum CheckCatalog {
         Rule("leaders", "The cluster is unavailable", .cluster),
         Rule("verification", "The data did not pass verification", .cluster),
         Rule("replicas", "The copies of the data differ", .cluster),
+        Rule(
+            name: "access-settings",
+            title: "The nodes differ in who can log in",
+            checks: ["access-settings"],
+            scope: .cluster,
+            includesWarnings: true,
+            // An operator rotates keys by hand, and restarts one node at a time.
+            gracePeriods: 6
+        ),
         Rule("clock", "The clocks need attention", .cluster),
         Rule("backfill", "An upgrade cannot finish", .cluster, includesWarnings: true),
         Rule("reconciliation", "Reconciliation with the payment gateway fails", .cluster),

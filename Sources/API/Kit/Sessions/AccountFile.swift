@@ -100,6 +100,13 @@ public struct AccountFile: Sendable {
         }
     }
 
+    /// The content without the file's formatting and order, for ``AccessSettings``.
+    var comparedFields: [String] {
+        accounts.values.sorted { $0.id < $1.id }.flatMap {
+            [$0.id, $0.username, $0.password.text, $0.role.rawValue, "\($0.tokenEpoch)"]
+        }
+    }
+
     /// Returns the account with this exact name, if any.
     public func account(named username: String) -> Account? { accounts[username] }
 

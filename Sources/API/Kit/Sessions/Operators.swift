@@ -19,6 +19,8 @@ public final class Operators: Sendable {
     /// Returns whether an account has this name, ignoring case. A user with the same name could not log in.
     func hasAccount(folded name: String) -> Bool { file.withLockedValue { $0.hasAccount(folded: name) } }
 
+    var comparedFields: [String] { file.withLockedValue { $0.comparedFields } }
+
     func username(ofAccount id: String) -> String? { file.withLockedValue { $0.username(ofAccount: id) } }
 
     /// Returns whether a token without a session is valid: its account exists and has the token's role and epoch.

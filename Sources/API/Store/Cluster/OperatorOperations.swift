@@ -12,11 +12,15 @@ package struct OperatorOperations: CoreRouteGroup {
 
     private let hasPlatform: Bool
     private let metricsAccess: Access
+    private let accessComparison: AccessComparison?
 
     init?(_ services: CoreServices) {
         hasPlatform = services.platform != nil
         metricsAccess = services.platform?.policy.metricsRequireToken == true ? .admins : .nobody
+        accessComparison = services.platform.map { AccessComparison($0, services.sessions, services.inspector) }
     }
+
+    func setupChecks() async -> [SetupCheck] { await accessComparison?.checks() ?? [] }
 
     var routes: [Route] {
         let administration = [diagnostics, transfer, drain("drain"), drain("undrain"), finalize] + membership

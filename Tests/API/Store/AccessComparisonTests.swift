@@ -1,0 +1,80 @@
+import Domain
+import KVStore
+import ModelStore
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APIKit
+@testable import APIStore
+@testable import APITestSupport
+
+@Suite struct AccessComparisonTests {
+    private let server: TestServer
+
+    init() async throws { server = try await TestServer() }
+
+    private func node(
+        accounts: AccountFile? = nil,
+        tokens: AccessTokens? = nil,
+        policy: SecurityPolicy = SecurityPolicy()
+    ) -> AccessComparison {
+        let settings = AccessSettings(
+            accounts.map { Operators($0) } ?? server.operators,
+            tokens ?? server.tokens,
+            policy
+        )
+        return AccessComparison(server.platform.services.database, server.cluster) { settings }
+    }
+
+    /// Returns the warning of node 1, which node 2 agrees with.
+    private func warning(third: AccessComparison?, _ state: ClusterReport.Node.State = .up) async throws -> String? {
+        try await node().publish(as: 2)
+        try await third?.publish(as: 3)
+        let nodes = zip([1, 2, 3] as [UInt64], [.up, .up, state]).map {
+            ClusterReport.Node(id: $0, address: "", state: $1, level: nil)
+        }
+        let checks = try await node().checks(on: 1, among: nodes)
+        let check = try #require(checks.first)
+        return check.status == .ok ? nil : check.detail
+    }
+
+    @Test func revokedTokensAndPasswordsDifferUntilTheFileIsCopied() async throws {
+        let reordered = try AccountFile([server.user, server.admin])
+        let edited = Account(id: "1", username: "admin", password: server.user.password, role: .admin)
+        for file in [reordered.endingTokens(of: "admin"), try AccountFile([edited, server.user])] {
+            let text = try await warning(third: node(accounts: file))
+            #expect(text?.hasPrefix("the operators' accounts differ between nodes 1, 2 and node 3: copy") == true)
+        }
+        expect(try await warning(third: node(accounts: reordered)) == nil)
+    }
+
+    @Test func tokenKeysAndEachLoginRuleAreNamed() async throws {
+        var policy = SecurityPolicy()
+        policy.hasStrictStaffLogins = true
+        policy.requiresAdminSecondFactor = true
+        policy.refusesProxiedOperators = true
+        let tokens = await AccessTokens(keys: try TokenKeys.generate(), cluster: "test")
+        let text = try await warning(third: node(tokens: tokens, policy: policy)) ?? ""
+        for name in ["token keys", "staffLogins", "secondFactor", "operatorLogin"] { #expect(text.contains(name)) }
+        #expect(!text.contains("accounts"))
+    }
+
+    @Test func aNodeThatHasNoRecordOrDoesNotRunIsNotCompared() async throws {
+        expect(try await warning(third: nil) == nil)
+        for state in [ClusterReport.Node.State.down, .gone, .joining] {
+            expect(try await warning(third: node(accounts: AccountFile([])), state) == nil)
+        }
+    }
+
+    @Test func nothingIsStoredWhileTheLastReleaseMayRun() async throws {
+        server.backend.level = 6
+        let (before, comparison) = (server.backend.contents, node())
+        // A cancelled service still makes its first attempt.
+        let service = Task { await comparison.run() }
+        service.cancel()
+        await service.value
+        #expect(server.backend.contents == before)
+        expect(await comparison.checks() == [])
+    }
+}
