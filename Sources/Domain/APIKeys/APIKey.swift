@@ -95,6 +95,9 @@ package struct APIKey: Record, Hashable {
 
     package var organization: OrganizationID? { if case .organization(let id) = owner { id } else { nil } }
 
+    /// A key of a namespace or the cluster belongs to its program. An organization's key acts for its creator.
+    package var outlivesCreator: Bool { organization == nil }
+
     package var namespace: (id: UInt64, name: String)? {
         if case .namespace(let id, let name) = owner { (id, name) } else { nil }
     }

@@ -61,6 +61,19 @@ package struct APIKeys: Sendable {
         return try await snapshot.page(APIKey.lists, under: owner.list, page).map(\.record)
     }
 
+    /// Returns the keys that a user has created, even if the account is deleted. Requires an admin.
+    package func list(createdBy user: UserID, _ page: PageRequest, _ actor: Actor) async throws -> Page<APIKey> {
+        try actor.require(.admin)
+        let snapshot = try await services.database.snapshot()
+        return try await snapshot.page(APIKey.lists, under: APIKey.List.creator.of(user.rawValue), page).map(\.record)
+    }
+
+    /// Returns whether a user has created a key that would outlive their rights. Requires an admin.
+    package func hasKeys(outliving user: UserID, _ actor: Actor) async throws -> Bool {
+        let keys = try await ListCursor { try await list(createdBy: user, $0, actor) }.collect()
+        return keys.contains(where: \.outlivesCreator)
+    }
+
     /// - Throws: `not-found`, also if the caller may not manage the key.
     package func key(_ id: APIKeyID, _ actor: Actor) async throws -> APIKey {
         try await key(id, actor, services.database.snapshot())

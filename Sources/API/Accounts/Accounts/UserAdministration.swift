@@ -34,12 +34,14 @@ extension UserRoutes {
             Route(
                 .put("/v1/users/{id}/roles"),
                 "Replaces a user's roles.",
+                details: RemainingKeys.details,
                 for: .admins,
                 hasVersion: true,
                 body: UserSchemas.roles,
-                reply: .stored(UserSchemas.user.stored),
+                reply: RemainingKeys.linked(from: .stored(UserSchemas.user.stored)),
                 problems: [.ownRole]
             ) { call in
+                let keys = try await RemainingKeys.of(call.id("id"), in: users.accounts, call.actor())
                 let (user, revocation) = try await users.accounts.setRoles(
                     call.body,
                     of: call.id("id"),
@@ -47,7 +49,7 @@ extension UserRoutes {
                     call.actor()
                 )
                 users.revocations.note(revocation)
-                return user
+                return (user, keys)
             },
             Route(
                 .delete("/v1/users/{id}/sessions"),

@@ -39,9 +39,13 @@ struct PersonalDataPages: PageGroup {
         return .page("personal-data", title: tr("Your data"))
     }
 
+    private struct Deletion { let keysPage: String? }
+
     @Sendable private func showDeletion(_ call: PageCall) async throws -> PageReply {
         _ = try call.session()
-        return .page("delete-account", title: tr("Delete your account"))
+        let actor = try call.actor()
+        let keys = actor.isAdmin ? try await RemainingKeys.of(actor.user, in: accounts, actor) : nil
+        return .page("delete-account", Deletion(keysPage: keys?.page), title: tr("Delete your account"))
     }
 
     @Sendable private func deleteOwn(_ call: PageCall) async throws -> PageReply {
@@ -101,12 +105,14 @@ struct PersonalDataPages: PageGroup {
     @Sendable private func showUser(_ call: PageCall) async throws -> PageReply {
         let id: UserID = try call.id("user")
         if let erasure = try await requests.erasure(of: id) {
+            let keys = try await RemainingKeys.of(id, in: accounts, call.actor())
+            let review = keys.map { [ResultView.Link($0.page, "Review their API keys")] } ?? []
             let isRunning = erasure.passStartedAt != nil
             return ResultView(
                 isRunning ? .waiting : .lit,
                 isRunning ? "The user is being erased" : "The user is erased",
                 "The account is deleted. The books and the issued receipts remain.",
-                [.init("/console/personal-data", "Back")]
+                review + [.init("/console/personal-data", "Back")]
             ).page()
         }
         let user = try await accounts.user(id).record
@@ -126,8 +132,9 @@ struct PersonalDataPages: PageGroup {
             form.refuse("confirm", "Confirmation", "Tick the box to confirm that this cannot be undone.")
             throw FormRejection(form: form)
         }
+        let keys = try await RemainingKeys.of(id, in: accounts, call.actor())
         _ = try await requests.erase(id, by: call.actor())
-        return .redirect("/console/personal-data/\(id)")
+        return .redirect(keys?.page ?? "/console/personal-data/\(id)")
     }
 }
 

@@ -20,10 +20,12 @@ struct PersonalDataRoutes: RouteGroup {
     private static let obstacles = problems + [OrganizationRoutes.lastOwner, .openOrders, .upgradeNotFinished]
 
     private let requests: PersonalDataRequests
+    private let accounts: Accounts
 
     init?(_ services: APIServices) {
-        guard let requests = PersonalDataRequests(services) else { return nil }
+        guard let requests = PersonalDataRequests(services), let users = services.users else { return nil }
         self.requests = requests
+        accounts = users.accounts
     }
 
     var routes: [Route] {
@@ -59,12 +61,14 @@ struct PersonalDataRoutes: RouteGroup {
             Route(
                 .delete("/v1/users/{id}"),
                 "Deletes a user's account and erases their data. This cannot be undone.",
-                details: "Safe to repeat: for an erased user, it searches for remaining data again.",
+                details: "Safe to repeat: for an erased user, it searches for remaining data again. "
+                    + RemainingKeys.details,
                 for: .admins,
-                reply: Self.erased,
+                reply: RemainingKeys.linked(from: Self.erased),
                 problems: Self.obstacles
             ) { call in
-                try await requests.erase(call.id("id"), by: call.actor())
+                let keys = try await RemainingKeys.of(call.id("id"), in: accounts, call.actor())
+                return (try await requests.erase(call.id("id"), by: call.actor()), keys)
             },
             Route(
                 .get("/v1/users/{id}/erasure"),

@@ -25,7 +25,7 @@ struct ConsoleAPIKeyPages: PageGroup {
                 PageRoute(path, for: .admins, show: show, send: create),
                 PageRoute(sendingTo: path + "/{key}/revoke", for: .admins, revoke),
             ]
-        }
+        } + CreatedKeyPages(platform: platform, keys: keys).routes
     }
 
     private struct Owner {
@@ -43,10 +43,11 @@ struct ConsoleAPIKeyPages: PageGroup {
         }
     }
 
-    private struct Row: Sendable {
+    struct Row: Sendable {
         let id: String
         let name: String
         let scopes: String
+        let belongsTo: String
         let prefix: String?
         let createdAt: String
         let expiry: String
@@ -55,6 +56,7 @@ struct ConsoleAPIKeyPages: PageGroup {
         init(_ key: APIKey, now: Instant) {
             id = key.id.description
             name = key.name
+            belongsTo = key.namespace.map { "Namespace \($0.name)" } ?? "Cluster"
             scopes = key.scopes.map(\.rawValue).joined(separator: " and ")
             prefix = key.prefix.isEmpty ? nil : ByteText.escaped(Array(key.prefix.utf8))
             createdAt = key.createdAt.consoleText

@@ -96,6 +96,7 @@ struct UserModerationPages: PageGroup {
         let hasAccount: Bool
         let hasAdminRole: Bool
         let hasSecondFactor: Bool
+        let keysPage: String?
     }
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
@@ -110,13 +111,16 @@ struct UserModerationPages: PageGroup {
             messages: "/console/deliveries?q=" + URLText.encoded(user.profile.email),
             hasAccount: !user.id.isGuest,
             hasAdminRole: user.roles.contains(.admin),
-            hasSecondFactor: try await users.accounts.secondFactor(of: user.id, in: nil).isActive
+            hasSecondFactor: try await users.accounts.secondFactor(of: user.id, in: nil).isActive,
+            keysPage: try await RemainingKeys.of(user.id, in: users.accounts, call.actor())?.page
         )
         return .page("moderation-user", view, title: "Moderate \(user.username)")
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         let (user, actor): (UserID, Actor) = (try call.id("user"), try call.actor())
+        let endsRights = ["block", "remove-admin"].contains(call.form.text("step"))
+        let keys = endsRights ? try await RemainingKeys.of(user, in: users.accounts, actor) : nil
         try await call.repeating {
             switch call.form.text("step") {
             case "block": users.revocations.note(try await users.accounts.block(user, actor))
@@ -132,7 +136,7 @@ struct UserModerationPages: PageGroup {
             default: throw FormRejection(form: call.form.withNotice("Please choose an action"))
             }
         }
-        return .redirect("/console/moderation/users/\(user)")
+        return .redirect(keys?.page ?? "/console/moderation/users/\(user)")
     }
 
     private static func requireConfirmation(_ call: PageCall) throws(FormRejection) {

@@ -147,12 +147,15 @@ struct ModerationRoutes: RouteGroup {
             Route(
                 .post("/v1/users/{id}/block"),
                 "Blocks a user: ends their sessions and refuses their logins.",
-                details: "Whatever acts in their name stops. Their events stay public until they are hidden.",
+                details: "Whatever acts in their name stops. Their events stay public until they are hidden. "
+                    + RemainingKeys.details,
                 for: .admins,
-                reply: .nothing,
+                reply: RemainingKeys.linked(from: .nothing),
                 problems: [.ownRole, .upgradeNotFinished]
             ) { call in
+                let keys = try await RemainingKeys.of(call.id("id"), in: users.accounts, call.actor())
                 users.revocations.note(try await users.accounts.block(call.id("id"), call.actor()))
+                return ((), keys)
             },
             Route(.post("/v1/users/{id}/unblock"), "Lets a blocked user log in again.", for: .admins, reply: .nothing) {
                 call in

@@ -17,6 +17,8 @@ package struct APIKeyRoutes: CoreRouteGroup {
     private static let namespace = QueryParameter("namespace", namespaceName, "Only the keys of this namespace.")
     private static let organization =
         QueryParameter("organizationId", .id(OrganizationID.self), "Only the keys of this organization.")
+    private static let creator =
+        QueryParameter("createdBy", .id(UserID.self), "Only the keys that this user has created. For admins.")
     private static var namespaceName: BytesRule { .bytes(1...63, example: "shop") }
 
     private let keys: APIKeys
@@ -47,7 +49,7 @@ package struct APIKeyRoutes: CoreRouteGroup {
                 .get(Self.path),
                 "Lists keys, including expired ones. Without a filter it lists all keys, for admins.",
                 for: .users(foreign: 403),
-                query: [Self.namespace, Self.organization],
+                query: [Self.namespace, Self.organization, Self.creator],
                 reply: .page(Self.key),
                 problems: [ProblemKind(.namespaceNotFound), .notFound],
                 list
@@ -75,11 +77,17 @@ package struct APIKeyRoutes: CoreRouteGroup {
     }
 
     @Sendable private func list(_ call: Call<Void>) async throws -> Page<APIKey> {
-        switch (try call.parameter(Self.namespace), try call.parameter(Self.organization)) {
-        case (nil, nil): return try await namespaceKeys.listAll(call.page, call.actor())
-        case (let name?, nil): return try await namespaceKeys.list(in: name, call.page, call.actor())
-        case (nil, let id?): return try await keys.list(of: .organization(id), call.page, call.actor())
-        case (_?, _?):
+        switch (
+            try call.parameter(Self.namespace), try call.parameter(Self.organization), try call.parameter(Self.creator)
+        ) {
+        case (nil, nil, nil): return try await namespaceKeys.listAll(call.page, call.actor())
+        case (let name?, nil, nil): return try await namespaceKeys.list(in: name, call.page, call.actor())
+        case (nil, let id?, nil): return try await keys.list(of: .organization(id), call.page, call.actor())
+        case (nil, nil, let user?): return try await namespaceKeys.list(createdBy: user, call.page, call.actor())
+        case (_, _, _?):
+            let detail = "must not be combined with another filter"
+            throw Problem.invalid([.init(place: .parameter("createdBy"), code: "invalid", detail: detail)])
+        case (_?, _?, nil):
             let detail = "must not be combined with organizationId"
             throw Problem.invalid([.init(place: .parameter("namespace"), code: "invalid", detail: detail)])
         }

@@ -39,7 +39,14 @@ package struct NamespaceAPIKeys: Sendable {
 
     /// Returns the keys of all namespaces and organizations.
     func listAll(_ page: PageRequest, _ actor: Actor) async throws -> Page<APIKey> {
-        let found = try await platform.apiKeys.list(of: nil, page, actor)
+        try await withoutOrphans(platform.apiKeys.list(of: nil, page, actor))
+    }
+
+    package func list(createdBy user: UserID, _ page: PageRequest, _ actor: Actor) async throws -> Page<APIKey> {
+        try await withoutOrphans(platform.apiKeys.list(createdBy: user, page, actor))
+    }
+
+    private func withoutOrphans(_ found: Page<APIKey>) async throws -> Page<APIKey> {
         let existing = try await namespaceIDs()
         let kept = zip(found.items, found.places).filter { key, _ in
             key.namespace.map { existing.contains($0.id) } ?? true

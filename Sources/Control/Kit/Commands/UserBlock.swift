@@ -8,18 +8,21 @@ struct UserBlock: AsyncParsableCommand {
         discussion: """
             Their recurring donations are skipped. Their events stay public: see galactl event hide.
 
-            EXAMPLE
+            EXAMPLES
               galactl user block amelie
+              galactl user block amelie --revoke-keys
             """
     )
 
     @Argument(help: "The username or numeric user ID.")
     var user: String
+    @OptionGroup var keys: RemainingKeyOptions
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
         let found = try await connection.withCluster { try await $0.request(.POST, "block", ofUser: user) }
         try Done(done: "\(found.username) (id \(found.id)) is blocked").write(connection.output)
+        try await keys.review(of: found.id, repeating: "block \(found.id)", connection)
     }
 }
 

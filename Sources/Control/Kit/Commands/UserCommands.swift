@@ -147,6 +147,7 @@ struct UserRole: AsyncParsableCommand {
     var user: String
     @Argument(help: "The roles.")
     var roles: [String] = []
+    @OptionGroup var keys: RemainingKeyOptions
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
@@ -154,7 +155,12 @@ struct UserRole: AsyncParsableCommand {
             let user = try await cluster.user(UserReference(user))
             return roles.isEmpty ? user : try await cluster.setRoles(roles, of: user.id)
         }
-        guard connection.output == .table else { return try JSONOutput.write(changed) }
-        Console.write(UserView.table([changed]).text)
+        switch connection.output {
+        case .json: try JSONOutput.write(changed)
+        case .table: Console.write(UserView.table([changed]).text)
+        }
+        guard keys.revokeKeys || !roles.isEmpty && !changed.roles.contains("admin") else { return }
+        let command = (["role", changed.id] + roles).joined(separator: " ")
+        try await keys.review(of: changed.id, repeating: command, connection)
     }
 }

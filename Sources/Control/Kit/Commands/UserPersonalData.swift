@@ -47,6 +47,7 @@ struct UserErase: AsyncParsableCommand {
 
     @Argument(help: "The username or numeric user ID.")
     var user: String
+    @OptionGroup var keys: RemainingKeyOptions
     @OptionGroup var connection: ConnectionOptions
 
     private struct Progress: Decodable { let status: String }
@@ -54,6 +55,7 @@ struct UserErase: AsyncParsableCommand {
     func run() async throws {
         let id = try await connection.withCluster { try await erase($0) }
         try Done(done: "user \(id) is erased").write(connection.output)
+        try await keys.review(of: id, repeating: "erase \(id)", connection)
     }
 
     /// Returns the id of the erased user.

@@ -16,11 +16,13 @@ struct UserSignOut: AsyncParsableCommand {
 
     @Argument(help: "The username or numeric user ID.")
     var user: String
+    @OptionGroup var keys: RemainingKeyOptions
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
         let found = try await connection.withCluster { try await signOut($0) }
         try Done(done: "all sessions of \(found.username) (id \(found.id)) have ended").write(connection.output)
+        try await keys.review(of: found.id, repeating: "sign-out \(found.id)", connection)
     }
 
     /// Returns the user whose sessions have ended.

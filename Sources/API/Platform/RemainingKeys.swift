@@ -1,0 +1,35 @@
+package import APIKit
+internal import HTTPTypes
+internal import Hummingbird
+
+/// Leads to the API keys that keep working when their creator is demoted, blocked or deleted. They are revoked only on
+/// request, because a program may depend on them.
+package struct RemainingKeys: Sendable {
+    /// For the documentation of the routes that remove an admin.
+    package static let details = """
+        API keys that the user has created for the cluster or a namespace keep working. If there are any, the `Link` \
+        header names their list, `/v1/api-keys?createdBy={id}`. Revoke each with `DELETE /v1/api-keys/{id}`.
+        """
+
+    private let creator: UserID
+
+    /// Returns nil if there are none. Call it before the removal, so that a failed read hides no completed change.
+    package static func of(_ user: UserID, in accounts: Accounts, _ actor: Actor) async throws -> Self? {
+        let keys = APIKeys(accounts.services, secrets: SystemSecrets())
+        return try await keys.hasKeys(outliving: user, actor) ? Self(creator: user) : nil
+    }
+
+    /// The console's page that lists and revokes them.
+    package var page: String { "/console/moderation/users/\(creator)/api-keys" }
+
+    /// Adds the `Link` header to a route's response.
+    package static func linked<Result>(from reply: Reply<Result>) -> Reply<(Result, RemainingKeys?)> {
+        Reply(reply.responses) { outcome, context in
+            var response = try reply.response(outcome.0, context)
+            if let keys = outcome.1, let name = HTTPField.Name("Link") {
+                response.headers[name] = #"</v1/api-keys?createdBy=\#(keys.creator)>; rel="related""#
+            }
+            return response
+        }
+    }
+}

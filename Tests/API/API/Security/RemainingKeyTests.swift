@@ -1,0 +1,57 @@
+import Domain
+import HTTPTypes
+import TestAssertions
+import Testing
+
+@testable import APITestSupport
+
+@Suite struct RemainingKeyTests {
+    /// Returns an admin, and the ids of their two keys. The operator has a key too.
+    private static func admin(_ scene: inout StaffScene) async throws -> (person: StaffScene.Person, keys: [String]) {
+        let user = try await scene.client.user("ada")
+        try await scene.promote(user)
+        let ada = try await scene.signIn(user)
+        _ = try await scene.client.clusterKey(.backup)
+        try await scene.client.createNamespace("shop")
+        var keys: [String] = []
+        for members in [
+            #""name": "deploy", "scopes": ["cluster"]"#, #""name": "till", "namespace": "shop", "scopes": ["read"]"#,
+        ] {
+            keys.append(try await scene.must("POST /api-keys {\(members)}", as: ada.user))
+        }
+        return (ada, keys)
+    }
+
+    private static func listed(_ scene: StaffScene, of user: TestUser) async throws -> [String]? {
+        try await scene.send("GET /api-keys?createdBy=\(user.id)").json["items"].array?.compactMap { $0["id"].string }
+    }
+
+    @Test(arguments: [#"PUT /users/ID/roles {"roles": ["donor"]}"#, "POST /users/ID/block", "DELETE /users/ID"])
+    func aRemovalLinksToTheKeysAndKeepsThem(request: String) async throws {
+        try await StaffScene.run(isStrict: false) { scene in
+            let (ada, keys) = try await Self.admin(&scene)
+            let (ben, link) = (try await scene.client.user("ben"), try #require(HTTPField.Name("Link")))
+            let response = try await scene.send(request.replacing("ID", with: ada.user.id))
+            #expect(response.headers[link] == #"</v1/api-keys?createdBy=\#(ada.user.id)>; rel="related""#)
+            expect(try await Self.listed(scene, of: ada.user) == keys)
+            expect(try await scene.send("GET /api-keys?createdBy=\(ada.user.id)", as: ben).status == 403)
+            expect(try await scene.send(request.replacing("ID", with: ben.id)).headers[link] == nil)
+        }
+    }
+
+    @Test(arguments: [("moderation/users", "remove-admin"), ("moderation/users", "block"), ("personal-data", "erase")])
+    func theConsoleRevokesOnlyTheTickedKeys(section: String, step: String) async throws {
+        try await StaffScene.run(isStrict: false) { scene in
+            let (ada, keys) = try await Self.admin(&scene)
+            expect(try await ada.browser.open("/me/data/delete").html.contains("/\(ada.user.id)/api-keys"))
+            let browser = Browser(scene.client.client)
+            _ = try await browser.send(browser.open("/sign-in").form(), ["username": "admin", "password": "secret"])
+            let form = try await browser.open("/console/\(section)/\(ada.user.id)").form()
+            let page = try await browser.send(form, ["step": step, "confirm": "on"])
+            #expect(page.text.contains("deploy") && page.text.contains("Namespace shop") && !page.text.contains("Sync"))
+            expect(try await browser.send(page.form()).status == 422)
+            for _ in 0..<2 { expect(try await browser.send(page.form(), ["key-\(keys[0])": "on"]).status == 200) }
+            expect(try await Self.listed(scene, of: ada.user) == [keys[1]])
+        }
+    }
+}

@@ -1,0 +1,25 @@
+import ArgumentParser
+import Testing
+
+@testable import GalactlKit
+
+@Suite(.timeLimit(.minutes(1))) struct RemainingKeyOptionsTests {
+    /// The node ignores the filter, as those of earlier releases do.
+    @Test(arguments: [false, true])
+    func onlyTheUsersOwnKeysAreNamedAndRevokedOnRequest(revokes: Bool) async throws {
+        let items = [
+            #""id": "11", "name": "deploy", "createdBy": "7""#, #""id": "12", "name": "backup", "createdBy": "1""#,
+            #""id": "13", "name": "crm", "createdBy": "7", "organizationId": "5""#,
+        ].map { #"{\#($0), "scopes": [], "createdAt": "x"}"# }.joined(separator: ",")
+        let node = try ScriptedNode { $0.hasPrefix("GET") ? (200, #"{"items": [\#(items)]}"#) : (204, "") }
+        defer { node.end() }
+        let cluster = ClusterConnection(endpoints: [node.endpoint], token: "t", timeoutSeconds: 10)
+        var said = ""
+        let options = try RemainingKeyOptions.parse(revokes ? ["--revoke-keys"] : [])
+        try await options.review(of: "7", repeating: "block 7", cluster) { said += $0 }
+        await cluster.close()
+        #expect(said.contains("deploy") && !said.contains("backup") && !said.contains("crm"))
+        #expect(said.contains("galactl user block 7 --revoke-keys") != revokes)
+        #expect(Array(node.received.dropFirst()) == (revokes ? ["DELETE /v1/api-keys/11"] : []))
+    }
+}
