@@ -259,12 +259,14 @@ import Testing
                 key: #require(fixture.key),
                 dialogue: PlanDialogue(say: { _ in }, confirm: nil)
             )
-        let cluster = try archive.unpack(into: new.location)
+        let restored = try RestoredCluster(archive)
+        try restored.writeSingleNode(to: new.location)
+        let cluster = restored.id
         let settings = try JSONDecoder().decode(SettingsFile.self, from: Data(new.read("node.json", limit: .max) ?? []))
         #expect(cluster != "old" && cluster.count <= 16 && settings.sections["cluster"] == ["id": .text(cluster)])
         expect(try new.read("backup/key", limit: .max) == [0, 255])
         expect(try new.read("first-start", limit: .max) == Array("FIRST_START=--bootstrap --restore\n".utf8))
-        #expect(throws: Failure.self) { try archive.unpack(into: new.location) }
+        #expect(throws: Failure.self) { try restored.writeSingleNode(to: new.location) }
         #expect(throws: Failure.self) { try WritingOptions.parse(["--settings", old.location]).check(nil) }
     }
 

@@ -43,7 +43,9 @@ import Testing
             zone: nil,
             certificates: true
         )
-        try files.write(node, listen: nil, http: nil, template, authority)
+        try NodeFolder(settings: template).write(to: "\(root)/s")
+        let source = SettingsSource(security: "\(root)/s", installation: Installation(root: root)) { _ in }
+        try files.write(node, listen: nil, http: nil, usesHTTPS: false, source.read(nil, cluster: "c"), authority)
 
         let text = try PrivateFile.readText("\(root)/d/node.json")
         let written = try JSONDecoder().decode(SettingsFile.self, from: Data(text.utf8))

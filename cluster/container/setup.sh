@@ -74,7 +74,8 @@ replace_node() {
     number=$(sed -n 's/^ *"id" *: *\([0-9][0-9]*\).*/\1/p' "/settings/$1/node.json")
     # The directory outlives this container, so that a repetition continues the same order.
     made=/settings/$1/replacement
-    galactl node replace "$number" --installed --directory "$made" --security /etc/gala >/dev/null
+    survivor=/settings/$(($1 % 3 + 1))
+    galactl node replace "$number" --installed --directory "$made" --security /etc/gala --settings "$survivor" >/dev/null
     cp "$made"/node.* "$made"/ca.pem "$made"/accounts.json "$made"/token-keys.json "/settings/$1"
     rm -r "$made"
     echo "The service node$1 is ready to start, as a new node."

@@ -91,7 +91,7 @@ class Payer:
     def settle_gap(self):
         """Follows the last steps of "Restore a lost cluster"."""
         cluster = self.cluster
-        *_, reconcile, release, _ = manual("Restore a lost cluster")
+        *_, reconcile, _, release, _ = manual("Restore a lost cluster")
         report = json.loads(cluster.run(f"{reconcile} --output json", code=None).stdout)
         cases = [each for each in report["differences"] if each["kind"] == "unmatched"]
         rebuilt = report["gap"]["rebuiltPayments"]

@@ -274,8 +274,10 @@ def restore_with_interruptions(old, donors, source, damaged, expected):
 def restore_by_the_manual(old, donors, expected, last_id):
     new = new_cluster(old, "five-nodes", 5, partitions=8)
     new.sign_in_operator()
-    *restoring, reconcile, release, backup = documented(old.host, "Restore a lost cluster")
-    for command in restoring:
+    backups = old.host.directory / "var/backups/gala"
+    commands = manual("Restore a lost cluster", {"s3://backups/gala --key-file key": backups / "tuesday"})
+    *_, restore, verify, reconcile, _, release, _ = commands
+    for command in (restore, verify):
         new.run(command)
     users = check_restored(new, donors, expected)
     check(new.operator.must("GET", "/v1/backup")["holdsEffects"], "effects are held")
@@ -286,7 +288,7 @@ def restore_by_the_manual(old, donors, expected, last_id):
     made = [user.must("POST", "/v1/donations", gift(event, 5), key=event) for user, event in gifts]
     check(min(int(donation["id"]) for donation in made) > last_id, "new donations have later ids")
     new.run("galactl verify --timeout 3600", timeout=None)
-    new.run(backup)
+    new.run(f"galactl backup create {backups}/after-restore")
     say("ok: with other partitions, the books stay consistent and can be backed up again")
 
 

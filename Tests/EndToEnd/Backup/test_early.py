@@ -37,7 +37,8 @@ def test_a_backup_from_the_future_and_before_the_first_payment_is_restored(host)
     old.kill()
 
     new = Cluster(host, "new").configure(sandbox=sandbox).start("--bootstrap", "--restore", probe="/livez")
-    restore, verify, reconcile, release, _ = manual("Restore a lost cluster", {"/var/backups/gala/tuesday": backup})
+    commands = manual("Restore a lost cluster", {"s3://backups/gala --key-file key": backup})
+    *_, restore, verify, reconcile, _, release, _ = commands
     new.run(restore, code=1, words="--advance-clock")
     new.run(f"{restore} --advance-clock")
     report = json.loads(new.run(f"{reconcile} --output json").stdout)

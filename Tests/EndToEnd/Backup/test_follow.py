@@ -1,4 +1,4 @@
-"""Follows "Back up continuously", "Rehearse a restore" and "Replace a lost machine" of the manual.
+"""Follows "Back up continuously", "Rehearse a restore" and "Restore a lost cluster" of the manual.
 
 One node under card gifts, ticket sales and renewals is destroyed with its settings. A copy of its disk from earlier
 must notice what it is.
@@ -101,8 +101,8 @@ def test_a_lost_machine_serves_again(host, options):
     for folder in ("etc/gala", "var/lib/gala"):
         shutil.rmtree(host.directory / folder)
 
-    listing, settings, restore, verify = commands(host, "Replace a lost machine", destination)
-    cluster.run(listing, words="lost")
+    settings, _, restore, verify, *_ = commands(host, "Restore a lost cluster", destination)
+    cluster.run(f"galactl backup list {destination}", words="lost")
     cluster.run(settings)
     cluster.run(settings, code=1, words="move the folder away")
     flags = (cluster.security / "first-start").read_text().removeprefix("FIRST_START=").split()

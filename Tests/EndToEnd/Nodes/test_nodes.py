@@ -23,12 +23,14 @@ def cluster(host):
 
 def give_certificate(cluster):
     node = cluster[1]
-    names = {"/etc/gala": node.directory, "node1.example.org": "127.0.0.1"}
+    names = {"node1.example.org": "127.0.0.1"}
     follow(cluster, manual("Grow a single node into three", names))
     files = {"certificate": "node-1.pem", "key": "node-1.key", "authority": "ca.pem"}
     copies = {name: shutil.copy(cluster.directory / "security" / file, node.directory) for name, file in files.items()}
     node.configure({"node": copies, "cluster": {"peers": {"1": node.peer_address}}})
     node.restart()
+    # The node is not installed, so `galactl node join` finds no /etc/gala.
+    shutil.copy(node.directory / "node.json", cluster.directory / "security")
 
 
 def refuse_wrong_directories(cluster):

@@ -76,7 +76,9 @@ def remove_group(name):
 class Machine:
     """A system that was copied from a base."""
 
-    def __init__(self, base, directory, name, network=None):
+    def __init__(self, base, directory, name, network=None, mounts=()):
+        """`mounts` are folders of the host, each as `SOURCE:TARGET`."""
+        self.mounts = mounts
         self.name, self.root, self.network = name, directory / name, network
         shutil.rmtree(self.root, ignore_errors=True)
         run("cp", "-a", "--reflink=auto", str(base), str(self.root))
@@ -89,7 +91,8 @@ class Machine:
         """Boots it, and waits until systemd has started everything."""
         network = f"--network-namespace-path={self.network}" if self.network else "--private-network"
         command = ["systemd-nspawn", "--quiet", "--register=no", "--keep-unit", "--link-journal=no", network,
-                   "--machine", self.name, "--directory", str(self.root), "--boot"]
+                   "--machine", self.name, "--directory", str(self.root), "--boot",
+                   *(f"--bind={mount}" for mount in self.mounts)]
         with open(self.root.with_suffix(".console"), "ab") as console:
             self.process = subprocess.Popen(
                 command, stdin=subprocess.DEVNULL, stdout=console, stderr=console, start_new_session=True,

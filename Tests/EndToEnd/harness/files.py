@@ -33,8 +33,11 @@ def merged(*layers):
     return settings
 
 
-def manual(heading, replacements=None):
-    """Returns the commands under a heading that need no installed package, with the example's names replaced."""
+def manual(heading, replacements=None, prefixes=("galactl ", "mkdir ", "cd ", "(umask ")):
+    """Returns the commands under a heading that begin with one of `prefixes`, with the example's names replaced.
+
+    By default, those are the commands that need no installed package.
+    """
     pattern = re.compile(rf"\n#+ {re.escape(heading)}\n")
     pages = [page for page in (ROOT / "docs/operating").glob("*.md") if pattern.search(page.read_text())]
     if len(pages) != 1:
@@ -43,7 +46,7 @@ def manual(heading, replacements=None):
     parts = pattern.split(pages[0].read_text())
     blocks = re.findall(r"```\n(.*?)```", re.split(r"\n#+ ", parts[1])[0], re.DOTALL)
     lines = [line.split("  #")[0].strip() for block in blocks for line in block.splitlines()]
-    commands = [line for line in lines if line.startswith(("galactl ", "mkdir ", "cd ", "(umask "))]
+    commands = [line for line in lines if line.startswith(prefixes)]
     for old, new in (replacements or {}).items():
         if not any(old in command for command in commands):
             raise Failed(f"no command under {heading!r} in {document} has {old!r}")

@@ -254,7 +254,7 @@ struct BackupRestore: AsyncParsableCommand {
             """
         )
         printError("Once the old cluster is off for good, run: galactl config set effects run")
-        printError("Start a backup of the new cluster: see galactl backup status.")
+        printError("Start a backup of the new cluster: see galactl backup status. With the package, run galactl setup.")
     }
 
     static func restore(

@@ -41,20 +41,35 @@ extension CertificateCommands {
             let installed = NodeCertificateFiles(certificate: certificate, key: key, authority: authority)
             let new = try newFiles(of: node)
             let probe = try PeerProbe(new)
+            var accepted: [Bool] = []
             if !force {
                 try requireHosts(of: installed, in: new)
                 let listed = (settings["cluster", "peers"]?.members ?? [:]).filter { $0.key != "\(node)" }
                 for address in (listed.values.compactMap(\.argument).sorted() + peer).compactMap({ HostAndPort($0) }) {
-                    try await requireConnection(to: address, probe, installed)
+                    accepted.append(try await requireConnection(to: address, probe, installed))
                 }
             }
+            let copies = [(new.authority, authority), (new.key, key), (new.certificate, certificate)]
+                .filter { (try? PrivateFile.readText($0.0)) != (try? PrivateFile.readText($0.1)) }
             try reportingErrors {
-                for (source, target) in [(new.authority, authority), (new.key, key), (new.certificate, certificate)] {
-                    try PrivateFile.replace(target, with: PrivateFile.readText(source))
-                }
+                for (source, target) in copies { try PrivateFile.replace(target, with: PrivateFile.readText(source)) }
             }
             if config == Installation.settingsFile { try Caddy(installation: installation).trust(authority) }
-            Console.write("ok Node \(node) has the new files.\n")
+            Console.write(try outcome(node: node, changedFiles: copies.count, accepted: accepted) + "\n")
+        }
+
+        /// - Parameter accepted: For each peer that was tried, whether it accepts the files.
+        func outcome(node: UInt64, changedFiles: Int, accepted: [Bool]) throws -> String {
+            let isCutOff = !accepted.isEmpty && !accepted.contains(true)
+            let advice = "If the peers run with newer files, give --from the directory of galactl cert replace-ca."
+            guard changedFiles == 0 else {
+                return isCutOff
+                    ? "!! Node \(node) has the new files, but no peer accepts them yet. \(advice)"
+                    : "ok Node \(node) has the new files."
+            }
+            let unchanged = "Nothing has changed: node \(node) already has the files in \(from)"
+            if isCutOff { throw Failure.failed("\(unchanged), and no peer accepts them. \(advice)") }
+            return unchanged + "."
         }
 
         private func newFiles(of node: UInt64) throws -> NodeCertificateFiles {
@@ -76,17 +91,21 @@ extension CertificateCommands {
             )
         }
 
+        /// Returns whether the peer accepts the new files.
+        ///
         /// A peer that also fails with the installed files is no obstacle: it is down, or a certificate has expired.
         private func requireConnection(
             to peer: HostAndPort,
             _ probe: PeerProbe,
             _ installed: NodeCertificateFiles
-        ) async throws {
+        ) async throws -> Bool {
             guard let problem = await probe.problem(with: peer) else {
-                return Console.write("ok \(peer) accepts the new files.\n")
+                Console.write("ok \(peer) accepts the new files.\n")
+                return true
             }
             guard let current = try? PeerProbe(installed), await current.problem(with: peer) == nil else {
-                return Console.write("!! \(peer) fails with the old and the new files: \(problem).\n")
+                Console.write("!! \(peer) fails with the old and the new files: \(problem).\n")
+                return false
             }
             throw Failure.failed(
                 "The new files fail with \(peer): \(problem). Nothing was installed. Finish the previous step of "

@@ -9,7 +9,7 @@ struct Installation {
     static let credentialsFile = "/etc/gala/admin.json"
     /// The service hands the secrets in `/etc/gala` to the node's user, but not those in a folder.
     static let folder = "/etc/gala/setup"
-    private static let stateFile = folder + "/state.json"
+    private static let stateFile = "\(NodeFolder.installed)/\(NodeFolder.stateName)"
 
     /// What the next run needs to know, and the node's files do not say.
     struct State: Codable {
@@ -82,7 +82,6 @@ struct Installation {
     func changeSettings(_ change: (inout SettingsFile) -> Void) throws {
         var settings = try settings()
         change(&settings)
-        settings.sections = settings.sections.filter { !$0.value.isEmpty }
         try write(json: settings, to: Self.settingsFile, mode: 0o644)
     }
 
@@ -121,6 +120,8 @@ struct Installation {
     }
 
     func isRunning(_ unit: String) -> Bool { execute(["systemctl", "is-active", unit]).succeeded }
+
+    func isEnabled(_ unit: String) -> Bool { execute(["systemctl", "is-enabled", unit]).succeeded }
 
     /// Starts or restarts a service, and waits until it is ready or has finished.
     func restart(_ unit: String) throws {

@@ -2,7 +2,7 @@
 /// them there.
 enum NewSiteSettings {
     /// In the section `security`.
-    static let values = ["operatorLogin": "direct", "staffLogins": "strict"]
+    private static let values = ["operatorLogin": "direct", "staffLogins": "strict"]
 
     /// Call it before the first step. A site that was set up before, also by hand, has a proxy or a gateway.
     static func apply(to installation: Installation) throws {

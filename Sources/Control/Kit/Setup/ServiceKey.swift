@@ -6,6 +6,7 @@ import NIOHTTP1
 struct ServiceKey {
     /// The feature level of the cluster's API keys.
     static let level = 6
+    static let fileName = "api-key"
     static let all = [
         Self(name: "backup", scope: "backup", units: ["gala-backup-follow", "gala-backup.timer"]),
         Self(name: "verify", scope: "cluster", units: ["gala-verify.timer"]),
@@ -17,13 +18,40 @@ struct ServiceKey {
 
     /// The node's user gets the secrets in `/etc/gala`, but not those in a folder.
     private var folder: String { "/etc/gala/" + name }
-    private var file: String { folder + "/api-key" }
+    private var file: String { "\(folder)/\(Self.fileName)" }
+    /// The machine's name follows.
+    private var titlePrefix: String { "gala-\(name) on " }
 
     /// Creates each key that is missing, has been revoked, or is newer than a restored backup.
     static func provideAll(_ installation: Installation, say: (String) -> Void) async throws {
         for key in all where try await !key.isAccepted(installation) {
             let id = try await key.create(installation)
             say("ok The \(key.name) service has the API key \(id), in \(key.file).")
+        }
+    }
+
+    /// Names the services' keys of other machines, such as a lost one. Revoking one unasked could stop a backup.
+    static func offerToRevokeOthers(_ dialogue: Dialogue, _ installation: Installation) async throws {
+        let keys: [APIKeyRow] = try await installation.withCluster { try await $0.list("/v1/api-keys") }
+        for key in try all.flatMap({ try $0.others(among: keys, installation) }) {
+            dialogue.say(
+                "!! The API key \(key.id), \"\(ByteString(key.name).shown)\", is not this machine's, and still works. "
+                    + "Last used: \(key.lastUsedAt ?? "never")."
+            )
+            guard try dialogue.confirm("Is its machine lost or retired, so that the key can be revoked?") else {
+                dialogue.say("Unless another machine needs it, run: sudo galactl api-key revoke \(key.id)")
+                continue
+            }
+            _ = try await installation.withCluster { try await $0.request(.DELETE, "/v1/api-keys/\(key.id)") }
+            dialogue.say("ok The API key \(key.id) is revoked.")
+        }
+    }
+
+    /// Returns the keys that a set-up has made for this service, except the one that this machine uses.
+    func others(among keys: [APIKeyRow], _ installation: Installation) throws -> [APIKeyRow] {
+        let secret = try installation.text(file)?.trimmed ?? ""
+        return keys.filter {
+            $0.name.hasPrefix(titlePrefix) && $0.scopes == [scope] && !secret.hasPrefix("gala_\($0.id)_")
         }
     }
 
@@ -43,7 +71,7 @@ struct ServiceKey {
 
     /// A follower whose key is refused keeps restarting, so it may not be active.
     private func enabledUnit(_ installation: Installation) -> String? {
-        units.first { installation.execute(["systemctl", "is-enabled", $0]).succeeded }
+        units.first(where: installation.isEnabled)
     }
 
     private func isAccepted(_ installation: Installation) async throws -> Bool {
@@ -59,7 +87,7 @@ struct ServiceKey {
 
     /// Returns the key's id.
     private func create(_ installation: Installation) async throws -> String {
-        let title = "gala-\(name) on \(ProcessInfo.processInfo.hostName)"
+        let title = titlePrefix + ProcessInfo.processInfo.hostName
         let body: JSONObject = ["name": title, "scopes": [scope]]
         let key = try await installation.withCluster {
             let headers = [("Content-Type", "application/json")]

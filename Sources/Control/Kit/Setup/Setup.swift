@@ -17,6 +17,7 @@ struct Setup: AsyncParsableCommand {
               galactl setup
               galactl setup --serve key-value
               galactl setup --no-input --stripe-key-file live.key --go-live
+              galactl setup --share
               galactl setup --from other-nodes.json
             """
     )
@@ -29,10 +30,21 @@ struct Setup: AsyncParsableCommand {
     @OptionGroup(title: "Backups") var backups: BackupStep
     @Option(help: ArgumentHelp("Only apply the file that the set-up has written on another node.", valueName: "file"))
     var from: String?
+    @Flag(help: "With --from: apply the file even if this machine's settings are newer.")
+    var force = false
+    @Flag(help: "Only write this node's present settings and secrets to the file for --from.")
+    var share = false
     @Flag(help: "Only rewrite Caddy's configuration from the saved answers. An upgrade of the package does this.")
     var updateProxy = false
     @Flag(help: "Ask nothing, as without a terminal: use the options and the saved answers.")
     var noInput = false
+
+    func validate() throws {
+        if share, from != nil {
+            throw ValidationError("--from and --share are mutually exclusive")
+        }
+        if force, from == nil { throw ValidationError("--force needs --from") }
+    }
 
     func run() async throws {
         guard geteuid() == 0 else { throw Failure.failed("the set-up changes this machine's services: use sudo") }
@@ -40,10 +52,12 @@ struct Setup: AsyncParsableCommand {
         _ = try installation.settings()
         try installation.lock()
         if updateProxy { return try Caddy(installation: installation).update() }
+        if share { return Console.write(try writeSharedSettings(installation) + "\n") }
         if let from {
             guard let shared: SharedSettings = try installation.read(from) else {
                 throw Failure.usage("--from must name a file that exists")
             }
+            if !force { try shared.requireCurrent(for: installation) }
             try await follow(shared, installation)
             return Console.write("This node runs with the new settings. Delete \(from), which holds secrets.\n")
         }
@@ -107,7 +121,7 @@ struct Setup: AsyncParsableCommand {
         }
         try await setUpBackups("5. Backups", dialogue, installation)
 
-        if hasPeers { dialogue.say("\n" + (try share(installation))) }
+        if hasPeers { dialogue.say("\n" + (try shareSite(installation))) }
         dialogue.say(
             access.isLive
                 ? "\nThe site takes real money. `sudo galactl doctor --strict` lists what is left to do."
@@ -135,7 +149,7 @@ struct Setup: AsyncParsableCommand {
             return try await firstAdmin.run(email: email, dialogue, installation)
         }
         try await setUpBackups("3. Backups", dialogue, installation)
-        if hasPeers { dialogue.say("\n" + (try share(installation))) }
+        if hasPeers { dialogue.say("\n" + (try shareSite(installation))) }
         dialogue.say("\nThe cluster runs without the site. `sudo galactl doctor --strict` lists what is left to do.")
         dialogue.say("Sign in as \(admin) to create a namespace and its API key:\n  \(address.url)/console/namespaces")
     }
@@ -146,6 +160,7 @@ struct Setup: AsyncParsableCommand {
             if level >= ServiceKey.level { try await ServiceKey.provideAll(installation, say: dialogue.say) }
             try backups.run(dialogue, installation, level: level)
         }
+        if level >= ServiceKey.level { try await ServiceKey.offerToRevokeOthers(dialogue, installation) }
         let view = try await installation.withCluster { try ClusterView(await $0.request(.GET, "/v1/cluster")) }
         if level >= BackupStatus.destinationsLevel, view.nodes.count(where: { $0.state != "gone" }) > 1 {
             dialogue.say(BackupStep.adviceForClusters)
@@ -164,7 +179,7 @@ struct Setup: AsyncParsableCommand {
         try installation.restart("gala")
         let missing = try await move.missingNodes(installation)
         guard missing.isEmpty else {
-            dialogue.say(try share(installation))
+            dialogue.say(try shareSite(installation))
             throw Failure.failed("waiting for \(missing.joined(separator: ", ")); then run this command here again")
         }
         try await move.finish(installation)
@@ -174,12 +189,17 @@ struct Setup: AsyncParsableCommand {
     }
 
     /// Writes the file for the other nodes, and returns the instructions.
-    private func share(_ installation: Installation) throws -> String {
+    private func writeSharedSettings(_ installation: Installation) throws -> String {
         try installation.write(json: SharedSettings(of: installation), to: SharedSettings.file)
-        let copy = """
+        return """
             Copy \(SharedSettings.file), which holds secrets, to each other node. On one node at a time, run:
               sudo galactl setup --from other-nodes.json
             """
+    }
+
+    /// Like ``writeSharedSettings(_:)``, with the steps for Caddy and the DNS.
+    private func shareSite(_ installation: Installation) throws -> String {
+        let copy = try writeSharedSettings(installation)
         guard let site = try installation.state().published else { return copy }
         return """
             \(copy)

@@ -33,17 +33,50 @@ struct SettingsFile: Codable, Equatable {
         }
     }
 
+    struct Name: Hashable, CustomStringConvertible {
+        static let accounts = Self(section: "security", member: "accounts")
+        static let tokenKeys = Self(section: "security", member: "tokenKeys")
+        private static let fileSuffixes = ["accounts", "authority", "certificate", "key", "keys", "secrets"]
+
+        let section: String
+        let member: String
+
+        var description: String { "\(section).\(member)" }
+        /// Whether the setting's value is the path of a file.
+        var isFile: Bool { Self.fileSuffixes.contains { member.lowercased().hasSuffix($0) } }
+    }
+
     var sections: [String: [String: Value]] = [:]
+    /// The settings outside any section. The only one, `memory`, is the node's own.
+    var scalars: [String: Value] = [:]
 
     init() {}
 
-    init(from decoder: any Decoder) throws { sections = try [String: [String: Value]](from: decoder) }
+    init(from decoder: any Decoder) throws {
+        for (name, value) in try [String: Value](from: decoder) {
+            if case .object(let members) = value { sections[name] = members } else { scalars[name] = value }
+        }
+    }
 
-    func encode(to encoder: any Encoder) throws { try sections.encode(to: encoder) }
+    func encode(to encoder: any Encoder) throws {
+        let objects = sections.filter { !$0.value.isEmpty }.mapValues { Value.object($0) }
+        try objects.merging(scalars) { section, _ in section }.encode(to: encoder)
+    }
+
+    /// The names in all sections, sorted.
+    var names: [Name] {
+        sections.flatMap { section, members in members.keys.map { Name(section: section, member: $0) } }
+            .sorted { $0.description < $1.description }
+    }
 
     subscript(section: String, name: String) -> Value? {
         get { sections[section]?[name] }
         set { sections[section, default: [:]][name] = newValue }
+    }
+
+    subscript(name: Name) -> Value? {
+        get { self[name.section, name.member] }
+        set { self[name.section, name.member] = newValue }
     }
 }
 

@@ -1,0 +1,190 @@
+import ArgumentParser
+import Domain
+import Foundation
+import TestAssertions
+import Testing
+
+@testable import GalactlBackup
+@testable import GalactlKit
+
+/// Every procedure gives a node the cluster's present settings, and nothing that is another node's own.
+@Suite struct ClusterSettingsTests {
+    private let fixture: SettingsFixture
+
+    init() throws { fixture = try SettingsFixture() }
+
+    private func expectPresentSettings(in folder: NodeFolder) {
+        for (section, values) in fixture.policies { expect(folder.settings.sections[section] == values) }
+        for name in SettingsFixture.sharedFiles { expect(folder.files[name] == .init(text: "present")) }
+        expect(folder.settings["http", "trustedProxies"]?.argument == "127.0.0.1")
+        expect(folder.files[NodeFolder.stateName]?.decoded(Installation.State.self)?.https == .caddy)
+        expect(folder.files["backup/api-key"] == nil)
+    }
+
+    private func expectNoForeignKey(in folder: NodeFolder) throws {
+        let source = try fixture.folder("1/etc/gala").files
+        for name in ["ca.key", "node.key", "admin.json"] {
+            expect(!folder.files.values.contains { $0 == source[name] })
+        }
+    }
+
+    private func isRefused(with words: String, _ body: () throws -> Void) -> Bool {
+        do { try body() } catch { return "\(error)".contains(words) }
+        return false
+    }
+
+    // MARK: Joining and replacing
+
+    @Test(arguments: [nil, "/etc/gala", SharedSettings.file])
+    func aNewNodeGetsThePresentSettings(source: String?) throws {
+        try fixture.first.write(json: fixture.export(), to: SharedSettings.file)
+        let machine = source == nil ? fixture.first : fixture.second
+        let folder = try fixture.join(on: machine, settings: source.map { fixture.first.root + $0 })
+        expectPresentSettings(in: folder)
+        try expectNoForeignKey(in: folder)
+        expect(folder.settings["node", "id"] == .number(4) && folder.files["setup/other-nodes.json"] == nil)
+    }
+
+    @Test func anotherClusterOfTheSameNameIsNoSource() throws {
+        try fixture.write("another authority", to: "ca.pem", on: fixture.first)
+        var warnings: [String] = []
+        let source = SettingsSource(security: fixture.security, installation: fixture.first) { warnings.append($0) }
+        expect(try source.read(nil, cluster: "gala").namedFiles[.accounts] == .init(text: "old"))
+        expect(warnings.count == 1)
+    }
+
+    @Test func secretsFromOutsideTheFolderAreIncluded() throws {
+        try fixture.first.write("outside", to: "/twilio.json")
+        try fixture.first.changeSettings { $0["twilio", "secrets"] = .text("/twilio.json") }
+        let folder = try fixture.join(on: fixture.first)
+        expect(folder.settings["twilio", "secrets"] == .text("/etc/gala/twilio.json"))
+        expect(folder.files["twilio.json"] == .init(text: "outside"))
+    }
+
+    @Test func aCopyWithAReplacedPasswordOrTokenKeyIsRefused() throws {
+        try fixture.write(#"{"accounts": [{"id": "1", "tokenEpoch": 1}]}"#, to: "accounts.json", on: fixture.first)
+        try fixture.write(#"{"keys": [{"kid": "a"}, {"kid": "b"}]}"#, to: "token-keys.json", on: fixture.first)
+        func check(keys: Set<String>, epoch: Int) throws {
+            let claims = Data(#"{"sub": "1", "epo": \#(epoch)}"#.utf8).base64EncodedString().filter { $0 != "=" }
+            try LiveCredentials(keyIDs: keys, token: "header.\(claims).signature")
+                .check(ClusterSettings(of: fixture.first))
+        }
+        try check(keys: ["a", "b"], epoch: 1)
+        expect(isRefused(with: "accounts") { try check(keys: ["a", "b"], epoch: 2) })
+        expect(isRefused(with: "token keys") { try check(keys: ["a"], epoch: 1) })
+    }
+
+    @Test func everySettingThatNamesAFileIsRecognized() {
+        for group in StartupSettings.groups {
+            for setting in group.names where setting != "memory" {
+                let parts = setting.split(separator: ".").map { String($0) }
+                let name = SettingsFile.Name(section: parts[0], member: parts[1])
+                expect(NodeOwnership.includes(name) || name.isFile == group.reason.contains("names a file"))
+            }
+        }
+    }
+
+    // MARK: setup --from
+
+    @Test func anotherNodeGetsEverythingButKeepsItsOwn() throws {
+        try fixture.second.changeSettings {
+            $0.scalars["memory"] = .text("2GiB")
+            $0["webhooks", "privateAddresses"] = .text("allow")
+        }
+        let binary = NodeFolder.File(content: Data([0, 255]), isPrivate: false)
+        try binary.write(to: fixture.first.root + "/etc/gala/binary")
+        let before = try fixture.folder("2/etc/gala")
+        try expectNoForeignKey(in: fixture.export().folder())
+        try fixture.export().apply(to: fixture.second)
+        let after = try fixture.folder("2/etc/gala")
+        expectPresentSettings(in: after)
+        expect(after.files["binary"] == binary && after.files["node.key"] == before.files["node.key"])
+        expect(after.settings.scalars["memory"] == .text("2GiB") && after.settings["node", "id"] == .number(2))
+        expect(after.settings.sections["webhooks"] == nil)
+    }
+
+    @Test func anOldFileDoesNotBringAPasswordBack() throws {
+        let file = try fixture.export(at: Date(timeIntervalSince1970: 0))
+        try file.apply(to: fixture.second)
+        try file.requireCurrent(for: fixture.second)
+        try fixture.write("newer", to: "accounts.json", on: fixture.second)
+        expect(isRefused(with: "accounts.json") { try file.requireCurrent(for: fixture.second) })
+        try fixture.export(at: .distantFuture).requireCurrent(for: fixture.second)
+    }
+
+    @Test(arguments: ["/etc/gala/gateway.json", "/etc/gala/../gateway.json"])
+    func thePreviousReleasesFileAppliesWithinTheFolder(path: String) throws {
+        let settings = #"{"cluster": {"id": "gala"}, "security": {"accounts": "/elsewhere/accounts.json"}}"#
+        let text = #"{"settings": \#(settings), "files": {"\#(path)": "key"}}"#
+        let file = try JSONDecoder().decode(SharedSettings.self, from: Data(text.utf8))
+        let isOutside = path.contains("..")
+        expect(isRefused(with: "outside") { try file.apply(to: fixture.second) } == isOutside)
+        expect(fixture.second.exists(path) != isOutside)
+        expect(try fixture.second.settings()[.accounts] == .text("/etc/gala/accounts.json"))
+    }
+
+    @Test(arguments: [true, false]) func aMachinesBackupKeyIsNeverLost(runsBackup: Bool) throws {
+        try fixture.write("own key", to: "backup/key", on: fixture.second)
+        try fixture.write("own place", to: "backup/settings@other", on: fixture.second)
+        if runsBackup { fixture.enabledUnits = ["gala-backup-follow@other"] }
+        try fixture.export().apply(to: fixture.second)
+        let files = try fixture.folder("2/etc/gala").files
+        expect(files["backup/key"] == .init(text: runsBackup ? "own key" : "present"))
+        expect(files.values.contains(.init(text: "own key")) && (files["backup/settings@other"] != nil) == runsBackup)
+    }
+
+    // MARK: Restoring
+
+    @Test func aClustersBackupRestoresToOneMachineThatCaddyCanReach() throws {
+        let machine = fixture.machine(9)
+        try fixture.restored().writeSingleNode(to: machine.root + "/etc/gala")
+        let folder = try fixture.folder("9/etc/gala")
+        expectPresentSettings(in: folder)
+        expect(try Machines(machine).ownHost == "10.0.0.1" && folder.settings["cluster", "peers"]?.members.count == 1)
+        expect(folder.files["admin.json"]?.decoded(Credentials.self)?.endpoint == "https://127.0.0.1:7001")
+    }
+
+    @Test func threeRestoredMachinesKeepTheRulesAndTheBackup() throws {
+        let (cluster, hosts) = (try fixture.restored(), ["a.example", "b.example", "c.example"])
+        try cluster.writeNodes(on: hosts, to: fixture.root + "/restored")
+        for number in 1...3 {
+            let folder = try fixture.folder("restored/\(number)")
+            expectPresentSettings(in: folder)
+            try expectNoForeignKey(in: folder)
+            expect(folder.settings["cluster", "id"] == .text(cluster.id) && cluster.id != "gala")
+            expect(folder.settings["node", "id"] == .number(number))
+            expect(folder.files["admin.json"]?.decoded(Credentials.self)?.password == (number == 1 ? "present" : nil))
+            expect(
+                try Installation(root: fixture.root).text("/restored/\(number)/first-start")?.contains("--restore")
+                    == true
+            )
+        }
+        expect(isRefused(with: "not empty") { try cluster.writeNodes(on: hosts, to: fixture.root + "/restored") })
+    }
+
+    @Test(arguments: ["a A", "a:7101", "a --to /etc/gala/", "a b c d e f g h"])
+    func invalidHostsAreRefused(arguments: String) {
+        expect(
+            (try? BackupRestoreSettings.parse(["backup"] + arguments.split(separator: " ").map { String($0) })) == nil
+        )
+    }
+
+    @Test func aLostMachinesServiceKeyIsNamedEvenIfItHasTheSameName() throws {
+        let keys = try [("7", "gala-backup on a"), ("77", "gala-backup on a"), ("8", "offsite")].map { id, name in
+            let text = #"{"id": "\#(id)", "name": "\#(name)", "scopes": ["backup"], "createdAt": ""}"#
+            return try JSONDecoder().decode(APIKeyRow.self, from: Data(text.utf8))
+        }
+        expect(try ServiceKey.all.flatMap { try $0.others(among: keys, fixture.first) }.map(\.id) == ["77"])
+    }
+
+    @Test func installingRetiredCertificatesIsNoSuccess() throws {
+        let install = try CertificateCommands.Install.parse(["--from", "node4"])
+        expect(
+            isRefused(with: "Nothing has changed") {
+                _ = try install.outcome(node: 4, changedFiles: 0, accepted: [false])
+            }
+        )
+        expect(try install.outcome(node: 4, changedFiles: 0, accepted: [true, false]).hasPrefix("Nothing has changed"))
+        expect(try install.outcome(node: 4, changedFiles: 3, accepted: [false]).hasPrefix("!!"))
+    }
+}
