@@ -143,6 +143,36 @@ struct LoopThreadTests {
         #expect(notes.lines == [1])
     }
 
+    @Test("connections are polled between long rounds")
+    func longRounds() async throws {
+        let loop = LoopThread()
+        let notes = Notes()
+        let isAccepted = Monitor(false)
+        let server = try await ServerBootstrap(group: loop.eventLoop).childChannelInitializer { channel in
+            isAccepted.withLock { $0 = true }
+            return channel.eventLoop.makeSucceededVoidFuture()
+        }.bind(host: "127.0.0.1", port: 0).get()
+        let address = try #require(server.localAddress)
+        let maxRounds = 100
+        @Sendable func spin(microseconds: UInt64) {
+            let end = monotonicNanoseconds() + microseconds * 1_000
+            while monotonicNanoseconds() < end {}
+        }
+        @Sendable func work() {
+            if isAccepted.withLock({ $0 }) || notes.lines.count == maxRounds { return }
+            notes.lines.append(0)
+            spin(microseconds: 3_000)
+            loop.eventLoop.execute { spin(microseconds: 100) }
+            loop.enqueue(work)
+        }
+        loop.enqueue {
+            _ = ClientBootstrap(group: loop.eventLoop).connect(to: address)
+            work()
+        }
+        await loop.ended()
+        #expect(notes.lines.count < maxRounds)
+    }
+
     @Test("work runs off the loop, serially per worker, and completes on the loop")
     func workers() async {
         let loop = LoopThread()

@@ -15,7 +15,8 @@ internal import NIOPosix
 /// round wait for the next one, so a tick that overruns its interval cannot starve other work.
 ///
 /// Peer messages are sent and received on this same thread (``eventLoop``), because waking another thread would cost
-/// more than processing most of them. Regardless of load, connections are polled every few rounds.
+/// more than processing most of them. Regardless of load, connections are polled every few rounds, and after each
+/// long one.
 ///
 /// Actions from one thread run in submission order. Between threads, the lock determines the order.
 ///
@@ -187,18 +188,18 @@ public final class LoopThread: LoopExecutor, ConcurrentReadExecutor, Sendable {
         local.run(at: start)
         local.isInRound = false
         local.runAfterRoundActions()
-        notePause(since: pauseStart)
-        scheduleNextRound()
+        let end = monotonicNanoseconds()
+        notePause(from: pauseStart, to: end)
+        scheduleNextRound(afterLongRound: end - start >= Self.longRoundNanoseconds)
     }
 
     /// Ignores pauses below a millisecond, so that most rounds take no lock for it.
-    private func notePause(since start: UInt64) {
-        let end = monotonicNanoseconds()
+    private func notePause(from start: UInt64, to end: UInt64) {
         if end - start >= 1_000_000 { counters.stalls.withLock { $0.notePause(from: start, to: end) } }
     }
 
     /// Schedules another round if there is work, and otherwise sleeps.
-    private func scheduleNextRound() {
+    private func scheduleNextRound(afterLongRound: Bool) {
         let isDone = local.deferred.isEmpty
         let isAwake = inbox.withLock { inbox in
             if isDone, inbox.actions.isEmpty {
@@ -216,17 +217,23 @@ public final class LoopThread: LoopExecutor, ConcurrentReadExecutor, Sendable {
             local.consecutiveRounds = 0
             return sleepUntilNextTimer()
         }
-        guard local.consecutiveRounds == Self.maxConsecutiveRounds else {
+        guard afterLongRound || local.consecutiveRounds == Self.maxConsecutiveRounds else {
             return eventLoop.execute { [self] in round() }
         }
         // The event loop polls its connections only when no task is immediately runnable.
         local.consecutiveRounds = 0
-        eventLoop.scheduleTask(in: Self.pause) { [self] in round() }
+        eventLoop.scheduleTask(in: Self.pause) { [self] in
+            guard afterLongRound else { return round() }
+            // After a long round, queued tasks and cold caches often use up the first pause, so that nothing is polled.
+            eventLoop.scheduleTask(in: Self.secondPause) { [self] in round() }
+        }
     }
 
     /// The number of consecutive rounds after which connections are polled.
     private static let maxConsecutiveRounds = 8
     private static let pause = TimeAmount.microseconds(10)
+    private static let secondPause = TimeAmount.microseconds(50)
+    private static let longRoundNanoseconds: UInt64 = 2_000_000
 
     // MARK: Timers
 
