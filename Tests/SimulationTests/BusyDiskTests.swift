@@ -10,6 +10,7 @@ import Testing
     private let cluster = ScriptedCluster(nodes: 3) {
         $0.clients = 0
         $0.loop.store.raft.quiesceTicks = 200
+        $0.loop.log.segmentBytes = 1 << 20
     }
 
     private final class Write {
@@ -60,6 +61,25 @@ import Testing
         setBacklogs(WriteBacklog())
         cluster.run { patient.result != nil }
         #expect(patient.isCommitted && terms == before)
+    }
+
+    @Test func largeCopiesLeaveTheLastBufferToOtherPartitions() throws {
+        let keys = (UInt8(0)..<120).map { key($0) }
+        for key in keys {
+            let put = try write(key, bytes: 60 << 10)
+            cluster.run { put.result != nil }
+        }
+        setBacklogs(WriteBacklog(isLastBuffer: true))
+        let (loop, deletion) = (try cluster.loop(1), Write())
+        let draft = TransactionDraft(changes: keys.map { .init(key: $0, .delete) })
+        loop.commit(draft, loop.transactionAttempt(age: nil), patience: .seconds(10)) { deletion.result = $0 }
+        cluster.run(seconds: 1)
+        let gift = try write([KeySpace.domain, 0xFF, 0, 0])
+        cluster.run { gift.result != nil }
+        #expect(gift.isCommitted && deletion.result == nil)
+        setBacklogs(WriteBacklog())
+        cluster.run { deletion.result != nil }
+        #expect(deletion.isCommitted)
     }
 
     @Test(arguments: [WriteBacklog.Buffers.reserved, .full])

@@ -11,10 +11,13 @@ package struct WriteBacklog: Hashable, Sendable {
     package var buffers: Buffers
     /// The rate to which writers must slow down so that the buffers do not fill up; nil for no limit.
     package var maxBytesPerSecond: Int?
+    /// Whether all other buffers wait for their flush.
+    package var isLastBuffer: Bool
 
-    package init(buffers: Buffers = .available, maxBytesPerSecond: Int? = nil) {
+    package init(buffers: Buffers = .available, maxBytesPerSecond: Int? = nil, isLastBuffer: Bool = false) {
         self.buffers = buffers
         self.maxBytesPerSecond = maxBytesPerSecond
+        self.isLastBuffer = isLastBuffer
     }
 }
 

@@ -48,7 +48,10 @@ extension Store {
 
     /// Whether a partition must not apply now. Its backlog takes no memory beyond ``RaftOptions/entryCacheBytes``.
     func lacksWriteBuffers(for partition: PartitionID) -> Bool {
-        writeBacklog.buffers >= (partition == StoreLoop.metaPartition ? .full : .reserved)
+        let backlog = writeBacklog
+        // No rate limits an entry's copies. They would fill the last buffer at once, and so stop all partitions.
+        if backlog.isLastBuffer, replicas[partition]?.machine.hasPaused == true { return true }
+        return backlog.buffers >= (partition == StoreLoop.metaPartition ? .full : .reserved)
     }
 
     var awaitsWriteBuffers: Bool { postponed.ids.contains(where: lacksWriteBuffers) }

@@ -20,6 +20,7 @@ import Testing
         #expect(steps.map(\.buffers) == [.available, .available, .available, .reserved, .full])
         let rates: [Int?] = steps.prefix(3).map { $0.maxBytesPerSecond.map { $0 >> 20 } }
         #expect(rates == [nil, 16, 2])
+        #expect(steps.map(\.isLastBuffer) == [false, false, true, true, true])
         try engine.flush()
         #expect(engine.writeBacklog == WriteBacklog())
     }

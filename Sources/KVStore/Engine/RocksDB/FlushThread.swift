@@ -101,7 +101,8 @@ final class FlushThread: @unchecked Sendable {
         let percent = tables.activePercent
         return WriteBacklog(
             buffers: percent < 60 ? .available : percent < 75 ? .reserved : .full,
-            maxBytesPerSecond: CompactionBacklog.minBytesPerSecond
+            maxBytesPerSecond: CompactionBacklog.minBytesPerSecond,
+            isLastBuffer: true
         )
     }
 
