@@ -42,6 +42,52 @@ import Testing
         }
     }
 
+    /// The dashboard of a cause without tickets reads nothing else that would check the role.
+    @Test(arguments: [false, true])
+    func anEventsLiveDashboardEndsWithTheEffectiveRole(isRemoved: Bool) async throws {
+        try await TestServer().test(.live) { client async throws in
+            let (max, browser) = (try await client.user("max"), Browser(client.client))
+            _ = try await browser.send(browser.open("/sign-in").form(), ["username": "max", "password": max.password])
+            let made = try await client.send(.post, "/v1/organizations", body: #"{"name": "Water"}"#)
+            let id = try #require(made.json["id"].string)
+            let member = "/v1/organizations/\(id)/members/\(max.id)"
+            _ = try await client.send(.put, member, body: #"{"role": "manager"}"#)
+            let draft = #"{"name": "A", "currency": "USD", "organizationId": "\#(id)"}"#
+            let event = try await client.send(.post, "/v1/events", as: max, body: draft).json["id"].string ?? ""
+            try await RawConnection.with(port: try #require(client.port)) { connection in
+                let headers = "Host: a\r\nCookie: gala=\(browser.session ?? "")\r\n\r\n"
+                try await connection.send("GET /organize/\(event)/live HTTP/1.1\r\n" + headers)
+                try await connection.receiveSome()
+                if isRemoved {
+                    _ = try await client.send(.delete, member)
+                } else {
+                    _ = try await client.send(
+                        .put,
+                        "/v1/organizations/\(id)/second-factor",
+                        body: #"{"required": true}"#
+                    )
+                }
+                let rita = try await client.user("rita")
+                let gift = #""allocations": [{"eventId": "\#(event)", "amount": 500}], "source": {"type": "wallet"}"#
+                for (path, members) in [("wallet/top-ups", #""amount": 500, "source": "tok_ok""#), ("donations", gift)]
+                {
+                    let fields: HTTPFields = [
+                        .authorization: rita.authorization, .idempotencyKey: RequestIdentity.minted(),
+                    ]
+                    let sent = try await client.send(
+                        .post,
+                        "/v1/" + path,
+                        fields,
+                        body: #"{"currency": "USD", \#(members)}"#
+                    )
+                    try #require(sent.status < 300, "\(sent.text)")
+                }
+                let response = try await connection.receive(until: "\r\n0\r\n\r\n")
+                #expect(response.hasPrefix("HTTP/1.1 200") && !response.contains("Name of rita"))
+            }
+        }
+    }
+
     /// A feed that ignored the revocation would stay open for 15 minutes, beyond the time limit.
     @Test(arguments: ["/v1/notifications/feed", "/v1/events/%/feed", "/organize/%/live", "/causes/%/live"])
     func aFeedEndsWithItsSession(pattern: String) async throws {

@@ -1,0 +1,126 @@
+import Domain
+import HTTPTypes
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APIKit
+@testable import APITestSupport
+
+/// A role that is withheld for want of a second factor gives nothing in lists, exports, jobs and mail either.
+@Suite struct EffectiveRoleTests {
+    /// An owner with a second factor, and a manager without one.
+    private struct Team {
+        let olga: TestUser
+        let mia: TestUser
+        let id: String
+
+        var member: String { #""organizationId": "\#(id)""# }
+
+        init(_ scene: inout StaffScene) async throws {
+            olga = try await scene.client.user("olga")
+            mia = try await scene.client.user("mia")
+            id = try await scene.must(#"POST /organizations {"name": "Water"}"#, as: olga)
+            try await scene.must(#"PUT /organizations/\#(id)/members/\#(mia.id) {"role": "manager"}"#, as: olga)
+            try await scene.enroll(olga)
+        }
+
+        func requireFactor(_ scene: StaffScene) async throws {
+            try await scene.must(#"PUT /organizations/\#(id)/second-factor {"required": true}"#, as: olga)
+        }
+    }
+
+    @Test func listsAndTheExportFollowTheEffectiveRole() async throws {
+        try await StaffScene.run(isStrict: false) { scene in
+            let team = try await Team(&scene)
+            let terms = #"{"name": "Cheer", "currency": "USD", "zones": \#(DispatchAPI.zones)}"#
+            let service = try await scene.must("POST /organizations/\(team.id)/services \(terms)", as: team.olga)
+            let request = #"{"serviceId": "\#(service)", "place": \#(DispatchAPI.place), "note": "Zebra"}"#
+            try await scene.must("POST /dispatch/requests \(request)", as: scene.client.user("rita"))
+            let meeting = #""name": "Board", "start": "2090-01-01T10:00", "timeZone": "UTC", "durationMinutes": 60"#
+            try await scene.must(#"POST /meetings {\#(team.member), \#(meeting), "minutes": "Zebra"}"#, as: team.olga)
+            try await scene.must(#"POST /events {\#(team.member), "name": "Zebra", "currency": "USD"}"#, as: team.mia)
+
+            try await team.requireFactor(scene)
+            let paths = ["/dispatch/requests", "/meetings", "/users/me/export"]
+            for path in paths {
+                let response = try await scene.send("GET \(path)", as: team.mia)
+                #expect(response.status == 200 && !response.text.contains("Zebra"), "\(path)")
+            }
+            try await scene.enroll(team.mia)
+            for path in paths {
+                expect(try await scene.send("GET \(path)", as: team.mia).text.contains("Zebra"), "\(path)")
+            }
+        }
+    }
+
+    @Test func aScheduleGoesOnButSendsNothingToItsOwnerWithoutAFactor() async throws {
+        try await StaffScene.run(isStrict: false) { scene in
+            let team = try await Team(&scene)
+            let schedule = """
+                {\(team.member), "report": "donations", "format": "csv", "period": "all", "timeZone": "UTC", \
+                "start": "2025-06-17T08:00", "recurrence": "FREQ=WEEKLY", \
+                "recipients": ["\(team.olga.id)", "\(team.mia.id)"]}
+                """
+            try await scene.must("POST /report-schedules \(schedule)", as: team.mia)
+            try await team.requireFactor(scene)
+            scene.wait(minutes: 3 * 24 * 60)
+
+            expect(try await scene.site.mails(to: "olga@example.org", "report-ready").count == 1)
+            expect(try await scene.site.mails(to: "mia@example.org", "report-ready").isEmpty)
+            let list = "GET /reports?organizationId=\(team.id)"
+            expect(try await scene.send(list, as: team.olga).json["items"].array?.count == 1)
+            expect(try await scene.send(list, as: team.mia).json["items"].array?.count == 0)
+        }
+    }
+
+    @Test func anOrganizationsCaseIsNotMailedToAManagerWithoutAFactor() async throws {
+        try await StaffScene.run(isStrict: false) { scene in
+            let team = try await Team(&scene)
+            let draft = #"{\#(team.member), "subject": "Help", "text": "Hello"}"#
+            let id = try await scene.must("POST /support/cases \(draft)", as: team.mia)
+            let answer = #"POST /support/cases/\#(id)/messages {"text": "An answer"}"#
+            try await scene.must(answer)
+            expect(try await scene.site.mails(to: "mia@example.org", "case-message").count == 1)
+            try await team.requireFactor(scene)
+            try await scene.must(answer)
+            expect(try await scene.site.mails(to: "mia@example.org", "case-message").count == 1)
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func casesAreNotMailedToAnAdminWithoutARequiredFactor(isRequired: Bool) async throws {
+        var policy = SecurityPolicy()
+        policy.requiresAdminSecondFactor = isRequired
+        let site = try await MailedSite(policy)
+        try await site.test { client in
+            let (ada, rita) = (try await client.user("ada"), try await client.user("rita"))
+            var headers = HTTPFields()
+            headers[.ifMatch] = try await client.send(.get, "/v1/users/\(ada.id)").headers[.eTag]
+            _ = try await client.send(.put, "/v1/users/\(ada.id)/roles", headers, body: #"{"roles": ["admin"]}"#)
+            _ = try await client.post("/v1/support/cases", strings: ["subject": "Zebra", "text": "Hello"], as: rita)
+            let mails = try await site.mails(to: "ada@example.org")
+            #expect(mails.contains { $0.text.contains("Zebra") } == !isRequired)
+        }
+    }
+
+    @Test func anOwnerWithoutAFactorIsStillWarned() async throws {
+        try await StaffScene.run(isStrict: false) { scene in
+            let team = try await Team(&scene)
+            let path = "/organizations/\(team.id)"
+            try await scene.must(#"PUT \#(path)/members/\#(team.mia.id) {"role": "owner"}"#, as: team.olga)
+            try await team.requireFactor(scene)
+            let before = try await scene.site.mails(to: "mia@example.org").count
+            try await scene.must(#"PUT \#(path)/bank-account {"bankAccount": "Theirs"}"#, as: team.olga)
+            expect(try await scene.site.mails(to: "mia@example.org").count == before + 1)
+        }
+    }
+
+    @Test func anOperatorKeepsTheirRoleWithoutAFactor() async throws {
+        try await StaffScene.run(isStrict: false) { scene in
+            let id = try await scene.must(#"POST /organizations {"name": "Water"}"#)
+            try await scene.must(#"PUT /organizations/\#(id)/second-factor {"required": true}"#)
+            try await scene.must("GET /organizations/\(id)/donors")
+        }
+    }
+}

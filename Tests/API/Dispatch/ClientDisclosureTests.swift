@@ -1,0 +1,42 @@
+import HTTPTypes
+import TestAssertions
+import Testing
+
+@testable import APITestSupport
+
+@Suite struct ClientDisclosureTests {
+    private static let details = #", "address": "Zebra Street", "recipient": "Mrs Zebra", "note": "Zebra 4711""#
+
+    @Test func aReleasedAssociateNoLongerReadsTheAddressOrTheNote() async throws {
+        try await DispatchAPI.run { api in
+            let order = try await api.finishedOrder(api.service(), minutes: 1, Self.details)
+            expect(try await api.get(order, as: api.alan).text.contains("Zebra"))
+            try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
+            for path in [order, "/v1/orders", "/v1/associates/me", "/v1/notifications", "/v1/users/me/export"] {
+                let response = try await api.get(path, as: api.alan)
+                #expect(response.status == 200 && !response.text.contains("Zebra"), "\(path)")
+            }
+            for user in [api.rita, api.mia] { expect(try await api.get(order, as: user).text.contains("Zebra")) }
+
+            let member = "\(api.organization)/members/\(api.alan.id)"
+            _ = try await api.client.send(.put, member, as: api.mia, body: #"{"role": "manager"}"#)
+            expect(try await api.get(order, as: api.alan).text.contains("Zebra"))
+        }
+    }
+
+    @Test func aRemovedAssociateLosesTheDetailsAtOnceAndTheClientsName() async throws {
+        try await DispatchAPI.run { api in
+            let order = try await api.finishedOrder(api.service(), minutes: 1, Self.details)
+            _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.mia)
+            let seen = try await api.get(order, as: api.alan)
+            #expect(seen.json["releasedAt"] == .null && !seen.text.contains("Zebra"))
+            #expect(seen.json["requester"]["name"].string == "[withheld]")
+
+            try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
+            let closed = try await api.get(order, as: api.rita).json
+            let invoice = "/v1/invoices/" + (try #require(closed["invoiceId"].string))
+            expect(try await api.get(invoice, as: api.alan).json["buyer"]["name"].string == "[withheld]")
+            expect(try await api.get(invoice, as: api.mia).json["buyer"]["name"] == closed["requester"]["name"])
+        }
+    }
+}
