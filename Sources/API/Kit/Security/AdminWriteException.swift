@@ -5,12 +5,14 @@ package enum AdminWriteException: Sendable {
     /// It must work on full disks and without a quorum, so it is logged in the background, and its login is checked only
     /// if the store can read the session.
     case repair
+    /// It writes many keys, one request for each page. It is logged in the background, where repetitions share an entry.
+    case bulk
     /// It needs no recent login, and is not logged.
     case exempt
 
     /// By the router's path pattern.
     package static let all: [Endpoint: Self] = Dictionary(
-        uniqueKeysWithValues: repairs.map { ($0, Self.repair) }
+        uniqueKeysWithValues: repairs.map { ($0, Self.repair) } + bulkWrites.map { ($0, Self.bulk) }
             + (applicationData + backups + inspections).map { ($0, Self.exempt) }
     )
 
@@ -24,9 +26,9 @@ package enum AdminWriteException: Sendable {
         .post("\(partition)/transfer-leadership"), .post("\(partition)/move"), .post("\(partition)/split"),
         .post("\(partition)/merge"), .post("\(partition)/abandon"),
         .post("/v1/cluster/recovery"), .post("/v1/cluster/clock/confirm"), .post("/v1/cluster/upgrade/finalize"),
-        // A request for each page would bury the other entries, and a page may fill its transaction.
-        .post("\(namespace)/imports"), .post("\(namespace)/reverts"),
     ]
+
+    private static let bulkWrites: [Endpoint] = [.post("\(namespace)/imports"), .post("\(namespace)/reverts")]
 
     /// Programs write these thousands of times a second.
     private static let applicationData: [Endpoint] = [

@@ -15,8 +15,10 @@ extension Sessions {
         guard let write = adminWrite(request, context) else { return try await handle() }
         do {
             let value = try await Database.$commitHook.withValue(write) { try await handle() }
-            let isRefused = (value as? Response).map { $0.status.kind == .clientError } ?? false
-            if let unlogged = write.end(), !isRefused { securityLog.adminWrite(unlogged) }
+            let hadNoEffect =
+                (value as? Response).map { $0.status.kind == .clientError || $0.headers[.idempotentReplayed] != nil }
+                ?? false
+            if let unlogged = write.end(), !hadNoEffect { securityLog.adminWrite(unlogged) }
             return value
         } catch {
             // After a timeout, the write may have taken effect.
@@ -31,12 +33,17 @@ extension Sessions {
             let endpoint = Authentication.endpoint(request, context), endpoint.method != .get,
             let login = ActingLogin.current, let database = users?.accounts.services.database
         else { return nil }
-        let exception = AdminWriteException.all[endpoint]
-        if exception == .exempt { return nil }
+        let mode: AdminWrite.Mode
+        switch AdminWriteException.all[endpoint] {
+        case nil: mode = .usual
+        case .bulk: mode = .bulk
+        case .repair: mode = .repair
+        case .exempt: return nil
+        }
         let phrase = "sent \(endpoint.method.rawValue) \(Self.loggedPath(of: endpoint, context))"
         var tally = SecurityLog.Tally(ActivityAction(AdminWrite.actionName, phrase), in: .actions, by: caller.user)
         (tally.keyID, tally.client, tally.count) = (caller.key?.id.rawValue, context.remoteAddress, 1)
-        return AdminWrite(tally, login, database, isRepair: exception == .repair)
+        return AdminWrite(tally, login, database, mode: mode)
     }
 
     /// Fills in ids, and the names of settings, teams, namespaces and jobs. Another parameter could be a secret.

@@ -14,14 +14,24 @@ package final class AdminWrite: CommitHook {
 
     /// The name of all its entries.
     package static let actionName = "admin-write"
-    /// The entry, its index entry, and the read of the session.
-    private static let addedOperations = 3
+    /// The entry, its index entry, and the reads of its key and of the session.
+    private static let addedOperations = 4
     private static let probeTimeout = Duration.seconds(1)
+
+    package enum Mode: Sendable {
+        case usual
+        /// The entry is stored in the background.
+        case bulk
+        /// Like ``bulk``, and the login is not checked while the session's partition has no leader.
+        case repair
+    }
 
     private struct State {
         var usesRole = false
         var isAuthorized = false
         var logsInCommit: Bool
+        /// Whether an attempt has carried the entry. Even after a timeout, it is stored if the write is.
+        var hasAttachedEntry = false
         var isLogged = false
         var hasEnded = false
     }
@@ -29,18 +39,16 @@ package final class AdminWrite: CommitHook {
     private let tally: SecurityLog.Tally
     private let login: ActingLogin
     private let database: Database
-    private let isRepair: Bool
+    private let mode: Mode
     private let state: Mutex<State>
 
-    /// - Parameters:
-    ///   - tally: The content of the entry.
-    ///   - isRepair: Whether the request must not depend on the partitions of the log and of the session.
-    package init(_ tally: SecurityLog.Tally, _ login: ActingLogin, _ database: Database, isRepair: Bool) {
+    /// - Parameter tally: The content of the entry.
+    package init(_ tally: SecurityLog.Tally, _ login: ActingLogin, _ database: Database, mode: Mode) {
         self.tally = tally
         self.login = login
         self.database = database
-        self.isRepair = isRepair
-        state = Mutex(State(logsInCommit: !isRepair))
+        self.mode = mode
+        state = Mutex(State(logsInCommit: mode == .usual))
     }
 
     /// Notes that the caller has passed a check because they are an admin.
@@ -52,11 +60,15 @@ package final class AdminWrite: CommitHook {
     package func authorize() async throws {
         do {
             _ = try await database.transact { try await login.require(.recentLogin, for: nil, $0) }
-        } catch is TransactionError where isRepair {
+        } catch TransactionError.noLeader where mode == .repair {
             // The session's partition is unavailable, so the admin could not log in again either.
         }
+        await didAuthorize()
+    }
+
+    private func didAuthorize() async {
         state.withLock { ($0.usesRole, $0.isAuthorized) = (true, true) }
-        if !isRepair, !login.isSession, await !isLogAvailable() { state.withLock { $0.logsInCommit = false } }
+        if mode == .usual, !login.isSession, await !isLogAvailable() { state.withLock { $0.logsInCommit = false } }
     }
 
     /// Operators and API keys must be able to write to one partition while that of the log has no quorum.
@@ -66,11 +78,11 @@ package final class AdminWrite: CommitHook {
             != nil
     }
 
-    /// Ends the request, and returns its entry if no commit has stored one.
+    /// Ends the request, and returns its entry if no transaction has carried one.
     package func end() -> SecurityLog.Tally? {
         state.withLock { state in
             state.hasEnded = true
-            return state.isAuthorized && !state.isLogged ? tally : nil
+            return state.isAuthorized && !state.hasAttachedEntry ? tally : nil
         }
     }
 
@@ -81,14 +93,23 @@ package final class AdminWrite: CommitHook {
         guard known.usesRole, !known.isLogged, !known.hasEnded else { return false }
         if !known.isAuthorized {
             try await login.require(.recentLogin, for: nil, txn)
-            state.withLock { $0.isAuthorized = true }
+            await didAuthorize()
         }
+        guard try await attachEntry(to: txn) else { return false }
+        state.withLock { $0.hasAttachedEntry = true }
+        return true
+    }
+
+    /// Returns whether the transaction has an entry afterwards.
+    private func attachEntry(to txn: Transaction) async throws -> Bool {
         if login.findings.entries.contains(where: { txn.hasChanged($0.key(of: nil).bytes) }) { return true }
-        guard known.logsInCommit, txn.operationCount + Self.addedOperations <= TransactionLimits.operations else {
+        guard state.withLock({ $0.logsInCommit }),
+            txn.operationCount + Self.addedOperations <= TransactionLimits.operations
+        else {
             return false
         }
         if txn.onlyDeletes { txn.allowDiskReserve() }
-        let entry = SecurityEntry(tally, at: try await txn.startTimestamp())
+        let entry = try await tally.entry(in: txn)
         try await txn.save(entry, replacing: nil)
         login.note(entry)
         return true

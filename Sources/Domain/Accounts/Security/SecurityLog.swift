@@ -18,6 +18,16 @@ package struct SecurityLog: Sendable {
             self.list = list
             self.actor = actor
         }
+
+        /// Returns an entry with an unused key. A key lacks the phrase and the API key, and concurrent transactions may
+        /// share their start.
+        func entry(in txn: Transaction) async throws -> SecurityEntry {
+            var entry = SecurityEntry(self, at: try await txn.startTimestamp())
+            while list == .actions, try await txn.get(entry.key(of: nil).bytes) != nil {
+                entry = SecurityEntry(self, at: Timestamp(entry.timestamp + 1))
+            }
+            return entry
+        }
     }
 
     private static let deleteBatchSize = 200
@@ -50,10 +60,8 @@ package struct SecurityLog: Sendable {
     package func append(_ tallies: [Tally]) async throws {
         guard !tallies.isEmpty, database.level >= .staffLogins else { return }
         _ = try await database.transact { txn in
-            let start = try await txn.startTimestamp()
-            for (index, tally) in tallies.enumerated() {
-                // Tallies that differ only in their phrase or API key would otherwise have the same key.
-                var entry = SecurityEntry(tally, at: Timestamp(start.rawValue + UInt64(index)))
+            for tally in tallies {
+                var entry = try await tally.entry(in: txn)
                 if let actor = tally.actor, try await txn.isErased(actor) { entry.client = nil }
                 try await txn.save(entry, replacing: nil)
             }
