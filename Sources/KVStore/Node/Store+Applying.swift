@@ -75,7 +75,11 @@ extension Store {
         if replica.scan != nil { scanning.insert(replica.partition) }
         var bytes = replica.machine.garbage.versionBytes - replacedBefore
         for entry in applied.entries { bytes += max(1, entry.payload.sizeBytes) }
-        if replica.machine.hasPaused { bytes = max(bytes, EntryApplier.maxBatchBytes) }
+        if replica.machine.hasPaused {
+            bytes = max(bytes, EntryApplier.maxBatchBytes)
+            // Copying is progress, and another leader would have to copy the same values.
+            replica.applyWait = nil
+        }
         pass.bytes += bytes
         // Followers usually have no pending commands.
         if !replica.commands.isEmpty { completeCommands(zip(applied.entries, applied.outcomes), of: replica) }

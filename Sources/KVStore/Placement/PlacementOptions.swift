@@ -21,6 +21,8 @@ public struct PlacementOptions: Hashable, Sendable {
     package var maxPartitions = 1_024
     /// The size from which a partition is split automatically; zero for never.
     package var splitBytes = 256 << 20
+    /// The size from which a namespace shares no partition, unless ``splitBytes`` is zero.
+    var largeNamespaceBytes = 32 << 20
     /// The rate of requests from which a partition is split automatically; zero for never.
     package var splitRequestsPerSecond = 2_000
     /// The interval at which a leader checks both, and the time for which the rate must have been reached.

@@ -111,7 +111,7 @@ enum PartitionCut {
         }
     }
 
-    private static func isInside(_ cut: [UInt8], _ range: KeyRange) -> Bool {
+    static func isInside(_ cut: [UInt8], _ range: KeyRange) -> Bool {
         range.contains(cut) && cut != range.lower
     }
 }

@@ -21,7 +21,7 @@ extension StoreLoop {
             survey(right) { [self] second in
                 repartitioning.isConsidering = false
                 guard let first, let second, !isEnding else { return }
-                guard Self.areSmall(first.bytes, second.bytes, options) else {
+                guard Self.areSmall(first.bytes, second.bytes, cut: right.range.lower, options) else {
                     repartitioning.tooLargeUntil[right.id] = ticks + options.mergeTicks
                     return
                 }
@@ -51,8 +51,9 @@ extension StoreLoop {
         }
     }
 
-    private static func areSmall(_ left: Int, _ right: Int, _ options: PlacementOptions) -> Bool {
-        right <= maxAutomaticallyMergedBytes
+    private static func areSmall(_ left: Int, _ right: Int, cut: [UInt8], _ options: PlacementOptions) -> Bool {
+        if NamespaceCut.isBoundary(cut), max(left, right) > options.largeNamespaceBytes / growthFactor { return false }
+        return right <= maxAutomaticallyMergedBytes
             && (options.splitBytes == 0 || left <= options.splitBytes / growthFactor - right)
     }
 }

@@ -76,9 +76,10 @@ extension StoreLoop {
 
     private func considerSize(of own: PartitionDescriptor, _ options: PlacementOptions) {
         let limit = options.splitBytes
+        if limit == 0 { return }
         // The estimate is cheap, but it includes rows that were released and lacks those that are not flushed.
-        guard limit > 0, limit <= PartitionSurvey.scannedBytes || estimatedBytes(of: own.id) ?? 0 >= limit else {
-            return
+        guard limit <= PartitionSurvey.scannedBytes || estimatedBytes(of: own.id) ?? 0 >= limit else {
+            return considerNamespaceSplit(of: own, options)
         }
         repartitioning.isConsidering = true
         surveyReplica(of: own.id) { [self] survey in

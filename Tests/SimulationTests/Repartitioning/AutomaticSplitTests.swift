@@ -61,6 +61,23 @@ import Testing
         #expect(cuts.count == (isAscending ? 1 : 0) && cuts.allSatisfy { $0[1] >= 69 })
     }
 
+    @Test func aLargeNamespaceGetsItsOwnPartitionAndKeepsIt() throws {
+        let cluster = ScriptedCluster(nodes: 3) { options in
+            options.clients = 0
+            options.loop.placement?.largeNamespaceBytes = 4_000
+            options.loop.placement?.splitTicks = 20
+            options.loop.placement?.mergeTicks = 100
+        }
+        func start(_ id: UInt8) -> [UInt8] { [KeySpace.namespaces, 0, 0, 0, 0, 0, 0, 1, id] }
+        try cluster.put(1, at: [4, 6, 9].map { start($0) + [1, 0] })
+        try cluster.put(1, at: (0..<250).map { start(5) + [1, $0] })
+        cluster.run(seconds: 5)
+        let partitions = try cluster.loop(1).routing.descriptors
+        #expect(partitions.map(\.range.lower).filter(NamespaceCut.isBoundary) == [start(5), start(6)])
+        cluster.run(seconds: 10)
+        expect(try cluster.loop(1).routing.descriptors == partitions)
+    }
+
     @Test func aLargeHomeIsCutBetweenSlices() throws {
         let cluster = ScriptedCluster(nodes: 3) { options in
             options.clients = 0
