@@ -17,8 +17,8 @@ package enum CorePersonalData {
             let (route, idempotencyKey) = (try key.text(), try key.text())
             let response: String? =
                 switch stored.record.progress {
-                case .begun: nil
-                case .concluded(.answered(let answer)): String(decoding: answer.content, as: UTF8.self)
+                // A result may hold other people's data, which the user may no longer read. Their own is in other sections.
+                case .begun, .concluded(.answered): nil
                 case .concluded(.refused(let error)): error.detail
                 }
             return [
