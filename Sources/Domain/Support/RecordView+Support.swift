@@ -39,6 +39,12 @@ extension RecordView {
         return try await self.user(user)?.requesterAddress == address
     }
 
+    /// Returns whether a case is a user's own, even if they lack the second factor to read it. They are never its agent.
+    func isParty(_ user: UserID, to found: SupportCase) async throws -> Bool {
+        guard let organization = found.organization else { return try await isRequester(user, of: found) }
+        return try await effectiveRole(of: user, in: organization, for: .standingGrant) ?? .member >= .manager
+    }
+
     func organizes(_ user: UserID, _ organization: OrganizationID) async throws -> Bool {
         try await effectiveRole(of: user, in: organization) ?? .member >= .manager
     }

@@ -36,13 +36,13 @@ extension SupportCases {
                 }
                 let before = matcher
                 if isMatch, !search.isEmpty {
-                    let role = try await role(of: actor, in: found.record, snapshot)
+                    guard let role = try await roleIfAny(of: actor, in: found.record, snapshot) else { continue }
                     isMatch = try await matcher.matches(
                         SupportCaseReader(stored: found, role: role, snapshot: snapshot)
                     )
                 }
                 // An agent's own case may be a candidate because of an internal message. It must leave no trace.
-                if !isMatch, case .words = candidates, try await snapshot.isRequester(actor.user, of: found.record) {
+                if !isMatch, case .words = candidates, try await snapshot.isParty(actor.user, to: found.record) {
                     matcher = before
                     continue
                 }

@@ -79,7 +79,8 @@ extension SupportCases {
             let message = try await snapshot.record(SupportMessageLocator.self, at: SupportKeys.fileOwner(owner))?
                 .record
         else { return false }
-        guard try await snapshot.isRequester(actor.user, of: found) else { return actor.roles.handlesCases }
+        let role = try await roleIfAny(of: actor, in: found, snapshot)
+        guard role == .requester else { return role == .agent }
         if message.isInternal { return false }
         if owner.part == message.id.rawValue { return true }
         // An original has its sender's reply address, with which a reader could write in their name.

@@ -116,7 +116,7 @@ extension SupportCases {
         guard try await view.isAgent(user, for: .access(under: policy, at: services.database.level)) else {
             return false
         }
-        return try await !view.isRequester(user, of: found)
+        return try await !view.isParty(user, to: found)
     }
 
     // MARK: Merging

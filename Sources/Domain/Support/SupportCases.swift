@@ -222,8 +222,14 @@ package final class SupportCases: Sendable {
 
     /// - Throws: `not-found` if the caller may not read the case.
     func role(of actor: Actor, in found: SupportCase, _ view: some RecordView) async throws -> SupportRole {
+        guard let role = try await roleIfAny(of: actor, in: found, view) else { throw DomainError.notFound }
+        return role
+    }
+
+    func roleIfAny(of actor: Actor, in found: SupportCase, _ view: some RecordView) async throws -> SupportRole? {
         if try await view.isRequester(actor.user, of: found) { return .requester }
-        guard actor.roles.handlesCases else { throw DomainError.notFound }
+        guard actor.roles.handlesCases else { return nil }
+        if found.organization != nil, try await view.isParty(actor.user, to: found) { return nil }
         return .agent
     }
 

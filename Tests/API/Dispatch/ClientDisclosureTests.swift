@@ -37,6 +37,9 @@ import Testing
             let invoice = "/v1/invoices/" + (try #require(closed["invoiceId"].string))
             expect(try await api.get(invoice, as: api.alan).json["buyer"]["name"].string == "[withheld]")
             expect(try await api.get(invoice, as: api.mia).json["buyer"]["name"] == closed["requester"]["name"])
+            try await api.post(order + "/refunds", as: api.mia, #"{"amount": 100}"#)
+            let refunds = try await api.get(order + "/refunds", as: api.alan).text
+            #expect(refunds.contains("[withheld]") && !refunds.contains("of rita"))
         }
     }
 }

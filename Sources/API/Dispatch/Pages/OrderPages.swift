@@ -135,13 +135,17 @@ struct OrderPages: DispatchPageGroup {
     }
 
     @Sendable private func showHistory(_ call: PageCall) async throws -> PageReply {
-        let order = try await find(call).order
+        let found = try await find(call)
+        let order = found.order
         let page = try await platform.orders.history(of: order.id, for: call.actor(), call.page(limit: 100))
         let names = try await database.snapshot().disclose(page.items.compactMap(\.actor).map(NamedUser.acting))
         let entries = page.items.map { entry in
-            History.Entry(
+            // The order's view decides whether the caller may know the requester's name.
+            let name =
+                entry.actor == order.requester ? found.requester.name : names.first { $0.id == entry.actor }?.label
+            return History.Entry(
                 what: OrderStatusText.text(of: entry.event),
-                who: names.first { $0.id == entry.actor }?.label ?? "Automatic",
+                who: name ?? "Automatic",
                 at: Moment(entry.at, now: now)
             )
         }

@@ -7,8 +7,10 @@ internal import DomainMeetings
 ///     berta
 ///     @carl@home
 ///
-/// A word with an `@` inside is an address, and one that begins with `@` is a username. In a list with addresses, any
-/// other word is a username only if it is alone on its line: a part of a name must not invite a stranger's account.
+/// A word with an `@` inside is an address, and one that begins with `@` is a username. A part of a name must not invite a
+/// stranger's account, so any other word is a username only if it is alone on its line, or is in lower case in a list
+/// without addresses.
+///
 /// Addresses and usernames are not validated here: the service names those that it refuses.
 struct InviteeList {
     private(set) var invitees: [MeetingInvitee] = []
@@ -22,7 +24,7 @@ struct InviteeList {
             // A tab separates the cells of a spreadsheet, whose row may lack its address.
             let hasSeveralParts = line.count > 1 || line[0].text.contains("\t")
             for entry in Self.joiningNames(line) {
-                if entry.isBare, hasAddresses, hasSeveralParts {
+                if hasSeveralParts, hasAddresses ? entry.isBare : entry.looksLikeName {
                     ambiguous.append(entry.name)
                 } else {
                     invitees += entry.invitees
@@ -53,7 +55,7 @@ struct InviteeList {
     private static func joiningNames(_ line: [Entry]) -> [Entry] {
         var joined: [Entry] = []
         for var entry in line {
-            if let surname = joined.last, surname.isBare, surname.endsWithComma, entry.isUnquotedNameAndAddress {
+            if let surname = joined.last, surname.looksLikeName, surname.endsWithComma, entry.isUnquotedNameAndAddress {
                 entry.text = "\(joined.removeLast().name), \(entry.text)"
             }
             joined.append(entry)
@@ -79,6 +81,8 @@ private struct Entry {
 
     /// Whether the entry has no address, and a word that is not marked as a username.
     var isBare: Bool { addresses.isEmpty && words.contains { !$0.hasPrefix("@") } }
+
+    var looksLikeName: Bool { isBare && text.contains { $0.isLetter && !$0.isLowercase } }
 
     var isUnquotedNameAndAddress: Bool { text == unquoted && addresses.count == 1 && !name.isEmpty }
 

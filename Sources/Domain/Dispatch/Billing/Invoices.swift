@@ -23,12 +23,10 @@ package struct Invoices: Sendable {
     /// - Throws: `not-found`, or a store error.
     package func invoice(_ id: InvoiceID, for actor: Actor) async throws -> InvoiceView {
         let snapshot = try await context.services.database.snapshot()
-        guard var invoice = try await snapshot.invoice(id) else { throw DomainError.notFound }
+        guard let invoice = try await snapshot.invoice(id) else { throw DomainError.notFound }
         if actor.user == invoice.associate {
-            if try await snapshot.clientDisclosure(toReleased: actor.user, of: invoice.seller) == .nothing {
-                invoice.buyerName = ClientDisclosure.withheldName
-            }
-            return InvoiceView(invoice, showsEarnings: true)
+            let disclosure = try await snapshot.clientDisclosure(toReleased: actor.user, of: invoice.seller)
+            return InvoiceView(invoice.showing(disclosure), showsEarnings: true)
         }
         let isManager = try await context.organizers.mayOrganize(actor.user, for: invoice.seller, in: snapshot)
         guard isManager || actor.user == invoice.buyer else { throw DomainError.notFound }

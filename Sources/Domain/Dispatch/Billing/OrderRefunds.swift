@@ -66,8 +66,9 @@ package struct OrderRefunds: Sendable {
         let ids = notes.items.compactMap(\.correction).map { (id: $0.refund, payer: order.record.requester) }
         let found = try await snapshot.refunds(ids)
         guard found.count == notes.items.count else { throw TransactionError.unreadable("a credit note has no refund") }
+        let disclosure = try await snapshot.clientDisclosure(of: order.record, to: role)
         let items = zip(found, notes.items).map {
-            OrderRefund(refund: $0.record, creditNote: $1, showsEarnings: role != .requester)
+            OrderRefund(refund: $0.record, creditNote: $1.showing(disclosure), showsEarnings: role != .requester)
         }
         return Page(items: items, places: notes.places, next: notes.next)
     }

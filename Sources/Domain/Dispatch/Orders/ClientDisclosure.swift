@@ -29,3 +29,11 @@ extension RecordView {
         return try await engagement(of: associate, in: organization) == nil ? .nothing : .name
     }
 }
+
+extension Invoice {
+    func showing(_ disclosure: ClientDisclosure) -> Invoice {
+        var copy = self
+        if disclosure == .nothing { copy.buyerName = ClientDisclosure.withheldName }
+        return copy
+    }
+}

@@ -101,6 +101,7 @@ struct SupportMail {
     private static func role(ofRecipient mail: MailContext, in found: SupportCase) async throws -> SupportRole? {
         guard let user = mail.user else { return found.requester == .mail(mail.address) ? .requester : nil }
         if try await mail.snapshot.isRequester(user, of: found) { return .requester }
+        if try await mail.snapshot.isParty(user, to: found) { return nil }
         return try await mail.snapshot.isAgent(user, for: mail.siteAccess) ? .agent : nil
     }
 

@@ -88,6 +88,19 @@ import Testing
         }
     }
 
+    @Test func aMissingFactorDoesNotMakeAManagerTheAgentOfTheirOwnCase() async throws {
+        try await StaffScene.run(isStrict: false) { scene in
+            let team = try await Team(&scene)
+            try await scene.must(#"PUT /users/\#(team.mia.id)/roles {"roles": ["donor", "agent"]}"#)
+            let mia = try await scene.signIn(team.mia).user
+            try await team.requireFactor(scene)
+            let draft = #"{\#(team.member), "subject": "Help", "text": "Hello"}"#
+            let id = try await scene.must("POST /support/cases \(draft)", as: team.olga)
+            expect(try await scene.send("GET /support/cases/\(id)/messages", as: mia).code == "second-factor-needed")
+            expect(try await scene.site.mails(to: "mia@example.org", "case-created").isEmpty)
+        }
+    }
+
     @Test(arguments: [false, true])
     func casesAreNotMailedToAnAdminWithoutARequiredFactor(isRequired: Bool) async throws {
         var policy = SecurityPolicy()

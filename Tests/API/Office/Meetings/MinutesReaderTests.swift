@@ -66,6 +66,11 @@ import Testing
         #expect(list.ambiguous.first == "Doe" && list.invitees.count == 1)
     }
 
+    @Test func neitherAUsernameNorANameIsGuessed() {
+        #expect(InviteeList("berta, Gus Grey <gus@example.org>").ambiguous == ["berta"])
+        #expect(InviteeList("Doe, Jo").ambiguous == ["Doe", "Jo"])
+    }
+
     @Test func anAddressInADisplayNameIsNotInvited() {
         let list = InviteeList("\"jo@old.example\" <jo@new.example>")
         #expect(list.invitees == [.guest(email: "jo@new.example", name: "jo@new.example")])
