@@ -7,7 +7,7 @@ import Testing
 @testable import DomainAccounts
 
 @Suite struct FullDiskLoginTests {
-    @Test func onlyAdminsLogInButAccessCanBeTakenAway() async throws {
+    @Test func onlyStaffLogInButAccessCanBeTakenAway() async throws {
         let fixture = Fixture()
         let admin = try await fixture.user("amelie", roles: .admin).record.id
         let donor = try await fixture.user("berta").record.id

@@ -71,8 +71,7 @@ extension Sessions {
     package func reopen(_ caller: Caller, password: String, code: String?, address: String) async throws -> Session {
         let session: Session
         if caller.session != nil, let user = caller.user, let users {
-            let candidate = try await verifyPassword(password, of: user, address: address)
-            session = try await open(candidate, code: code, isReplacement: true, address, users)
+            session = try await open(verifyPassword(password, of: user, address: address), code: code, address, users)
         } else {
             guard let name = operators.username(ofAccount: caller.id),
                 case .opened(let opened) = try await open(Login(.username(name), password: password), address: address)
@@ -86,14 +85,13 @@ extension Sessions {
     private func open(
         _ candidate: Accounts.LoginCandidate,
         code: String?,
-        isReplacement: Bool = false,
         _ address: String,
         _ users: UserAccounts
     ) async throws -> Session {
         let account = candidate.user.description
         do {
             let code = code.map { OneTimeCode($0, .system) }
-            let grant = try await users.accounts.openSession(candidate, code: code, isReplacement: isReplacement)
+            let grant = try await users.accounts.openSession(candidate, code: code)
             let factors = grant.hasPassedSecondFactor ? "password, code" : "password"
             securityLog.accepted("login", account: account, client: address, factors: factors)
             var session = try await session(grant)

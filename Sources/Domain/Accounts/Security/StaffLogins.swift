@@ -33,9 +33,14 @@ extension Accounts {
         guard hasStrictStaffLogins, !family.hasLoggedIn(within: StaffLogins.sessionLifetime, of: now) else {
             return false
         }
-        if try await view.user(family.user)?.roles.handlesCases == true { return true }
+        return try await isStaff(family.user, view)
+    }
+
+    /// Returns whether a user is an admin, an agent, an owner or a manager, whether or not that role is in effect.
+    func isStaff(_ user: UserID, _ view: some RecordView) async throws -> Bool {
+        if try await view.user(user)?.roles.handlesCases == true { return true }
         // Anybody can add a user to a team, which must not shorten that user's sessions.
-        return try await view.memberships(of: family.user).contains { $0.role >= .manager && $0.addedBy == nil }
+        return try await view.memberships(of: user).contains { $0.role >= .manager && $0.addedBy == nil }
     }
 }
 

@@ -63,26 +63,16 @@ extension Accounts {
         try await openSession(candidate, code: nil)
     }
 
-    /// - Parameters:
-    ///   - code: The second factor's code. Ignored if the user has none.
-    ///   - isReplacement: Whether the caller ends another session for it. It may then use the disk reserve, because
-    ///     taking access away can need a recent login.
+    /// - Parameter code: The second factor's code. Ignored if the user has none.
     /// - Throws: also ``wrongCode`` and ``TooManyAttempts``.
-    package func openSession(
-        _ candidate: LoginCandidate,
-        code: OneTimeCode?,
-        isReplacement: Bool = false
-    ) async throws -> SessionGrant {
+    package func openSession(_ candidate: LoginCandidate, code: OneTimeCode?) async throws -> SessionGrant {
         let session: SessionID = try await services.ids.mint()
         let user = candidate.user
         let (token, makeFamily) = SessionFamily.open(session, of: user, secrets)
-        let grant = try await services.database.transact { transaction -> SessionGrant? in
+        let grant = try await commitLogin(of: user) { transaction in
             let now = try await transaction.now()
             let credentials = try await Self.credentials(user, transaction)
             guard credentials.passwordHash == candidate.passwordHash else { throw Self.sessionEnded }
-            // Before the second step: a wrong code must be counted whenever the right one would be accepted.
-            try await Self.allowDiskReserve(ifAdmin: user, transaction)
-            if isReplacement { transaction.allowDiskReserve() }
             let step = try await secondStep(code, of: user, transaction)
             guard step != .failed else { return nil }
             try await Self.evictSessions(user, now, transaction)
@@ -90,7 +80,7 @@ extension Accounts {
             family.recordLogin(at: now, withSecondFactor: step == .passed, level: transaction.level)
             try transaction.insert(family, at: .session(session, of: user))
             return try await self.grant(token, family, credentials, transaction)
-        }.value
+        }
         guard let grant else { throw Self.wrongCode }
         return grant
     }
@@ -103,12 +93,11 @@ extension Accounts {
     /// - Throws: `unauthenticated`, or a store error.
     public func refresh(_ token: RefreshToken) async throws -> SessionGrant {
         let salt = secrets.random(RefreshToken.secretBytes)
-        let grant = try await services.database.transact { transaction -> SessionGrant? in
+        let grant = try await commitLogin(of: token.user) { transaction in
             let key = DomainKey.session(token.session, of: token.user)
             guard var family = try await transaction.record(SessionFamily.self, at: key)?.record else { return nil }
             let now = try await transaction.now()
             if try await hasOutlived(family, at: now, transaction) { return nil }
-            try await Self.allowDiskReserve(ifAdmin: token.user, transaction)
             switch family.present(token, salt: salt, now: now, secrets) {
             case .rotated(let next):
                 transaction.put(family, at: key)
@@ -122,7 +111,7 @@ extension Accounts {
             case .refused:
                 return nil
             }
-        }.value
+        }
         guard let grant else { throw Self.sessionEnded }
         return grant
     }
@@ -220,10 +209,22 @@ extension Accounts {
 
     // MARK: Helpers
 
-    /// Admins must be able to log in to a cluster whose disks are full.
-    private static func allowDiskReserve(ifAdmin user: UserID, _ transaction: Transaction) async throws {
-        let roles = try await transaction.user(user)?.roles
-        if roles?.contains(.admin) == true { transaction.allowDiskReserve() }
+    /// Staff must be able to log in and take access away while the disks are full. Their roles are read only then.
+    ///
+    /// The reserve covers every outcome, because a wrong code must be counted whenever the right one would be accepted.
+    private func commitLogin(
+        of user: UserID,
+        _ body: (Transaction) async throws -> SessionGrant?
+    ) async throws -> SessionGrant? {
+        do {
+            return try await services.database.transact { try await body($0) }.value
+        } catch TransactionError.diskFull {
+            return try await services.database.transact { transaction in
+                guard try await isStaff(user, transaction) else { throw TransactionError.diskFull }
+                transaction.allowDiskReserve()
+                return try await body(transaction)
+            }.value
+        }
     }
 
     private func grant(

@@ -8,14 +8,18 @@ import Testing
 @Suite struct FullDiskAccessTests {
     @Test func anOwnerTakesAccessAwayButGrantsNone() async throws {
         try await StaffScene.run { scene in
-            let (olga, ben) = (try await scene.client.user("olga"), try await scene.client.user("ben"))
+            var olga = try await scene.client.user("olga")
+            let ben = try await scene.client.user("ben")
             try await scene.enroll(olga)
             let path = "/organizations/" + (try await scene.must(#"POST /organizations {"name": "Water"}"#, as: olga))
             let member = "\(path)/members/\(ben.id)"
             try await scene.must(#"PUT \#(member) {"role": "owner"}"#, as: olga)
             try await scene.must("POST /users/me/calendar", as: olga)
+            scene.wait(minutes: 15)
             scene.site.server.backend.fillDiskToReserve()
 
+            expect(try await scene.client.refresh(olga.refreshToken).status == 201)
+            olga = try await scene.signIn(olga).user
             try await scene.must(#"PUT \#(member) {"role": "member"}"#, as: olga)
             expect(try await scene.send(#"PUT \#(member) {"role": "owner"}"#, as: olga).code == "disk-full")
             try await scene.must("DELETE \(member)", as: olga)
@@ -55,14 +59,14 @@ import Testing
         }
     }
 
-    @Test func aBrowserStaysSignedInAndConfirmsItsLogin() async throws {
+    @Test func aSessionThatCannotBeExtendedStillWorks() async throws {
         try await StaffScene.run(isStrict: false) { scene in
             let olga = try await scene.client.user("olga")
             let browser = try await scene.signIn(olga).browser
             try await scene.site.advance(seconds: 2 * 86_400)
             scene.site.server.backend.fillDiskToReserve()
-            let page = try await browser.send(browser.open("/sign-in/confirm").form(), ["password": olga.password])
-            #expect(page.text.contains("You can continue now"))
+            let page = try await browser.open("/me/password")
+            #expect(page.status == 200 && page.address == "/me/password")
         }
     }
 }
