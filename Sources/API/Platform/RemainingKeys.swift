@@ -1,6 +1,7 @@
 package import APIKit
 internal import HTTPTypes
 internal import Hummingbird
+internal import KVStore
 
 /// Leads to the API keys that keep working when their creator is demoted, blocked or deleted. They are revoked only on
 /// request, because a program may depend on them.
@@ -13,10 +14,14 @@ package struct RemainingKeys: Sendable {
 
     private let creator: UserID
 
-    /// Returns nil if there are none. Call it before the removal, so that a failed read hides no completed change.
+    /// Returns nil if there are none. If the keys cannot be read, there may be some: that must not prevent a removal.
     package static func of(_ user: UserID, in accounts: Accounts, _ actor: Actor) async throws -> Self? {
         let keys = APIKeys(accounts.services, secrets: SystemSecrets())
-        return try await keys.hasKeys(outliving: user, actor) ? Self(creator: user) : nil
+        do {
+            return try await keys.hasKeys(outliving: user, actor) ? Self(creator: user) : nil
+        } catch is TransactionError {
+            return Self(creator: user)
+        }
     }
 
     /// The console's page that lists and revokes them.
