@@ -38,7 +38,7 @@ package enum StartupSettings {
         ),
         Group(
             names: [
-                "http.trustedProxies", "http.metrics", "security.operatorLogin", "webhooks.privateAddresses",
+                "http.trustedProxies", "http.metrics", "webhooks.privateAddresses",
                 "outbound.proxy",
             ],
             reason: "It depends on the network that each node is in, and protects that network."
@@ -53,7 +53,7 @@ package enum StartupSettings {
         ),
         Group(names: ["site.enabled"], reason: "It decides which routes and pages a node has."),
         Group(
-            names: ["security.secondFactor", "security.staffLogins"],
+            names: ["security.secondFactor", "security.staffLogins", "security.operatorLogin"],
             reason: "Turning it on could lock administrators out, and a stolen session must not turn it off."
         ),
     ]
