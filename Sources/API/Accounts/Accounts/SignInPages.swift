@@ -129,6 +129,16 @@ struct SignInPages: PageGroup {
             )
             throw FormRejection(form: form, status: 429)
         } catch let problem as Problem where problem.status == .unauthorized {
+            if InterruptedRequest.isCarried(by: form) {
+                form = form.withNotice(tr("That took too long"))
+                return PageReply.page(
+                    "sign-in",
+                    Self.nextQuery(call),
+                    title: tr("Sign in"),
+                    status: .unauthorized,
+                    form: form
+                ).uncached
+            }
             let again = ResultView.Link("/sign-in" + Self.nextQuery(call).query, tr("Sign in"))
             return ResultView(.off, tr("That took too long"), tr("Please enter your password again."), [again]).page(
                 status: .unauthorized

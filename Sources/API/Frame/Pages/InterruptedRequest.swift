@@ -9,14 +9,25 @@ package enum InterruptedRequest {
     private static let maxCarriedBytes = 48 << 10
     private static let passwordFields = ["password", "current", "new"]
 
+    /// The values of the field `repeat`. An incomplete form must not take effect, so it is sent without a CSRF token,
+    /// which makes its page show it again.
+    private enum Repetition: String {
+        case complete = "post"
+        case withoutPassword = "review"
+        case withoutFiles = "upload"
+    }
+
     /// Returns the form of the login. It has the submitted fields other than passwords, unless they are too long.
     static func loginForm(for call: PageCall) -> Form {
         var form = Form(for: call.visitor, ["next": call.request.uri.description, "attempt": call.form.attempt])
         let fields = call.form.query(carriedNames(of: call.form))
-        if !call.request.isRead, URLText.encoded(fields).utf8.count <= maxCarriedBytes {
-            form.put(call.uploads.isEmpty ? "post" : "upload", for: "repeat")
-            form.put(fields, for: "fields")
-        }
+        let hasPassword = passwordFields.contains { call.form.text($0) != nil }
+        let repetition: Repetition = !call.uploads.isEmpty ? .withoutFiles : hasPassword ? .withoutPassword : .complete
+        guard !call.request.isRead, repetition == .complete || !fields.isEmpty,
+            URLText.encoded(fields).utf8.count <= maxCarriedBytes
+        else { return form }
+        form.put(repetition.rawValue, for: "repeat")
+        form.put(fields, for: "fields")
         return form
     }
 
@@ -47,16 +58,19 @@ package enum InterruptedRequest {
     private struct Continuation {
         let target: String
         let isForm: Bool
+        let isComplete: Bool
         let lacksFiles: Bool
         let fields: [FormField]
     }
 
     /// Returns the page that offers to repeat the request of a login's form, in the visitor's new session.
     static func continuation(of login: Form, for visitor: Visitor) -> PageReply {
+        let repetition = login.text("repeat").flatMap(Repetition.init)
         let view = Continuation(
             target: URLText.local(login.text("next")),
             isForm: isCarried(by: login),
-            lacksFiles: login.text("repeat") == "upload",
+            isComplete: repetition == .complete,
+            lacksFiles: repetition == .withoutFiles,
             fields: Form(for: visitor, URLText.fields(login.text("fields") ?? "")).hidden
         )
         let form = Form(for: visitor, ["attempt": login.attempt])

@@ -146,13 +146,16 @@ package struct PageDispatcher: Sendable {
         // Files are stored only for a visitor who is signed in.
         if route.multipartBytesLimit != nil, request.mediaType == "multipart/form-data", visitor.caller == nil {
             if let sessionError = visitor.sessionError { throw sessionError }
-            let call = PageCall(
+            let length = request.headers[.contentLength].flatMap { Int($0) } ?? .max
+            let small = length <= Self.formBytesLimit ? try await readFiles(route, request)?.form : nil
+            var call = PageCall(
                 request: request,
                 context: context,
                 visitor: visitor,
-                form: Form(for: visitor, try await fieldsWithoutFiles(route, request)),
+                form: Form(for: visitor, small?.fields ?? [:]),
                 query: query
             )
+            call.uploads = small?.files ?? []
             let signIn = InterruptedRequest.signInPage(for: call, to: route)
             return await response(signIn ?? .redirect("/sign-in?next=" + URLText.encoded(request.uri.path)), call)
         }
@@ -217,14 +220,6 @@ package struct PageDispatcher: Sendable {
             }
             return await response(reply, call)
         }
-    }
-
-    /// Returns the fields of a multipart form, or none if it has files or is larger than a form without files may be.
-    private func fieldsWithoutFiles(_ route: PageRoute, _ request: Request) async throws -> [String: String] {
-        guard let length = request.headers[.contentLength].flatMap({ Int($0) }), length <= Self.formBytesLimit,
-            let form = try await readFiles(route, request)?.form, form.files.isEmpty
-        else { return [:] }
-        return form.fields
     }
 
     private func submit(

@@ -38,6 +38,9 @@ import Testing
             browser.session = nil
             let page = try await browser.send(form, [field: "swordfish", "note": "tuna"])
             #expect(page.html.contains("tuna") && !page.html.contains("swordfish"))
+            let offer = try await browser.send(page.form("/sign-in"), ["username": "ada", "password": ada.password])
+            let shown = try await browser.send(offer.form("/me/data/delete"))
+            #expect(shown.text.contains("Please check the form and send it again"))
         }
     }
 }

@@ -60,7 +60,8 @@ import Testing
             let page = "/meetings/new"
             let send = { (fields: [String: String], files: [(name: String, content: String)]) in
                 let cookie = "gala=\(browser.session ?? "")"
-                let headers: HTTPFields = [.cookie: cookie, .contentType: Self.contentType, .fetchSite: "same-origin"]
+                var headers: HTTPFields = [.cookie: cookie, .contentType: Self.contentType, .fetchSite: "same-origin"]
+                headers[.contentLength] = "\(Self.body(fields, files: files).count)"
                 let client = TestServer.Client(client: world.client.client, token: "")
                 let answer = try await client.send(.post, page, headers, body: Self.body(fields, files: files))
                 return Browser.Window(address: page, status: answer.status, headers: answer.headers, html: answer.text)
@@ -81,7 +82,11 @@ import Testing
             expect(try await browser.open(link).html == "small")
             expect(try await Browser(world.client.client).open(link).address.hasPrefix("/sign-in"))
             browser.session = nil
-            expect(try await send(fields, [("b.txt", "b")]).headers[.location] == "/sign-in?next=%2Fmeetings%2Fnew")
+            fields["name"] = "Trustees"
+            let signIn = try await send(fields, [("b.txt", "b")])
+            #expect(signIn.status == 401 && signIn.html.contains("Trustees") && world.storedParts == 1)
+            let large = [("b.txt", String(repeating: "b", count: 64 << 10))]
+            expect(try await send(fields, large).headers[.location] == "/sign-in?next=%2Fmeetings%2Fnew")
         }
     }
 }
