@@ -54,6 +54,11 @@ extension Store {
         return backlog.buffers >= (partition == StoreLoop.metaPartition ? .full : .reserved)
     }
 
+    /// An installation does not wait for compactions, so no transfer begins while they are about to stall flushes.
+    func defersSnapshots(of partition: PartitionID) -> Bool {
+        partition != StoreLoop.metaPartition && writeBacklog.maxBytesPerSecond == CompactionBacklog.minBytesPerSecond
+    }
+
     var awaitsWriteBuffers: Bool { postponed.ids.contains(where: lacksWriteBuffers) }
 
     /// Returns for how many ticks a replica has had entries to apply and applied none, as far as earlier calls show.

@@ -56,6 +56,33 @@ struct PacerTests {
         #expect(!pacer.isUrgent)
     }
 
+    @Test("An ingestion does not wait for compactions, even behind a flush that does")
+    func ingestionDuringStall() throws {
+        let gate = FlushGate(.begun)
+        let engine = try RocksEngine(options(), compactions: Pacer { gate.pass(.begun) }) { _ in }
+        defer {
+            gate.open()
+            withExtendedLifetime(engine) {}
+        }
+        func ingest(_ number: Int) throws {
+            let file = try engine.makeSortedFile()
+            try file.put(Array("latest".utf8), Array("\(number)".utf8))
+            try file.finish()
+            try engine.ingest(file)
+        }
+        for _ in 0..<12 {
+            try engine.put("latest", value)
+            try engine.flush()
+        }
+        gate.awaitOne()
+        for number in 0..<20 { try ingest(number) }
+        for key in ["a", "b"] { try engine.put(key, value) }
+        #expect(try engine.persistedText("a") == nil)
+        try ingest(20)
+        #expect(try engine.persistedText("b") == value)
+        #expect(try engine.text("latest") == "20")
+    }
+
     @Test("Compactions that fall behind stop pausing before writers wait, and keep every row")
     func compactions() throws {
         let gate = FlushGate(.begun)

@@ -42,6 +42,8 @@ final class FlushThread: @unchecked Sendable {
     private var sealedCount = 0
     /// The number of memtables, counted from the first, that a caller has waited for.
     private var awaitedCount = 0
+    /// The number of callers within ``ignoringStalls(_:)``.
+    private var stallOverrides = 0
     private var failure: EngineError?
     /// The number of flush attempts started.
     private var attemptCount = 0
@@ -143,6 +145,13 @@ final class FlushThread: @unchecked Sendable {
         }
     }
 
+    /// Runs `body` while flushes do not wait for compactions, which can take minutes.
+    func ignoringStalls(_ body: () throws(EngineError) -> Void) throws(EngineError) {
+        lock.withLock { stallOverrides += 1 }
+        defer { lock.withLock { stallOverrides -= 1 } }
+        try body()
+    }
+
     /// Flushes the currently sealed memtables without pacing. The caller must hold `lock`.
     private func expedite() {
         awaitedCount = sealedCount
@@ -212,9 +221,21 @@ final class FlushThread: @unchecked Sendable {
         }
     }
 
+    private func awaitCompactions(_ database: RocksDatabase) throws(EngineError) {
+        while try database.isStalled() {
+            checkCompactions(database)
+            let mustContinue = lock.withLock {
+                if stallOverrides > 0 || isStopping { return true }
+                _ = lock.wait(seconds: 1)
+                return false
+            }
+            if mustContinue { return }
+        }
+    }
+
     private func write(_ table: Memtable, to database: RocksDatabase) throws(EngineError) {
         try watcher(.begun)
-        try database.awaitCompactions()
+        try awaitCompactions(database)
         let file = try RocksSortedFile(database, path: "\(database.sortedFiles)/writes.sst", .whole)
         try file.add(table.rows, pacedBy: pacer)
         try file.finish()

@@ -99,11 +99,20 @@ final class RocksDatabase: @unchecked Sendable {
         return withRocksBytes(start, count, body)
     }
 
-    /// Blocks while compactions are behind, and throws any background error. RocksDB stalls writes but never
-    /// ingestions, so this issues an empty write.
-    func awaitCompactions() throws(EngineError) {
+    /// Returns whether compactions are too far behind for further files, and throws any background error. RocksDB stalls
+    /// writes but never ingestions, so this tries an empty write.
+    func isStalled() throws(EngineError) -> Bool {
         let nothing = RocksHandle(rocksdb_writebatch_create(), destroy: rocksdb_writebatch_destroy)
-        try rocks { rocksdb_write(pointer, writes.pointer, nothing.pointer, $0) }
+        let options = RocksHandle(rocksdb_writeoptions_create(), destroy: rocksdb_writeoptions_destroy)
+        rocksdb_writeoptions_disable_WAL(options.pointer, 1)
+        rocksdb_writeoptions_set_no_slowdown(options.pointer, 1)
+        do {
+            try rocks { rocksdb_write(pointer, options.pointer, nothing.pointer, $0) }
+            return false
+        } catch {
+            guard error == .refused("Result incomplete: Write stall") else { throw error }
+            return true
+        }
     }
 
     /// Returns the backlog, and suspends the pacing of compactions while it is urgent. It takes RocksDB's main lock,

@@ -159,11 +159,14 @@ public final class RocksEngine: Engine, SkipLimitingReader, @unchecked Sendable 
     public func ingest(_ file: any SortedFile) throws(EngineError) {
         try withDatabase { database throws(EngineError) in
             let path = Self.takePath(of: file, in: database)
-            try flushAll()
-            try history.withExclusive { () throws(EngineError) in
-                seal()
-                try flushThread.flushAll()
-                try database.ingest(path: path)
+            // The caller is the store loop, which installs a snapshot or destroys a replica.
+            try flushThread.ignoringStalls { () throws(EngineError) in
+                try flushAll()
+                try history.withExclusive { () throws(EngineError) in
+                    seal()
+                    try flushThread.flushAll()
+                    try database.ingest(path: path)
+                }
             }
         }
     }

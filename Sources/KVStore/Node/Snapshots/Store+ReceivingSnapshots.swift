@@ -44,7 +44,7 @@ extension Store {
         guard replica.core.wantsSnapshot(metadata) else {
             return sendMessage(.done, of: replica.partition, at: message.position, to: message.from)
         }
-        guard receiving.ids.count < options.maxIncomingSnapshots else {
+        guard receiving.ids.count < options.maxIncomingSnapshots, !defersSnapshots(of: replica.partition) else {
             return sendMessage(.failed, of: replica.partition, at: message.position, to: message.from)
         }
         let receiver = replica.machine.receiveSnapshot()
