@@ -91,7 +91,7 @@ package enum OrderSchemas {
     ]
 
     private static let detailMembers: [ResponseSchema<RequestDetails>.Member] = [
-        .member("place", GeoPoint.schema, .orNull, "Null after an erasure, or for a cancelled order's associate.") {
+        .member("place", GeoPoint.schema, .orNull, "Null after an erasure, or for a released or removed associate.") {
             $0.place
         },
         .text("address", .orNull) { $0.address },
