@@ -29,6 +29,15 @@ extension Meetings {
             if meeting != old { try await txn.save(meeting, replacing: old) }
         }
     }
+
+    /// Reads a meeting that an admin is about to cancel. The admin role alone does not show its minutes.
+    func moderated(_ id: MeetingID, by admin: UserID, in txn: Transaction) async throws -> MeetingView {
+        let stored = try await txn.meeting(id)
+        let isOrganizer = try await txn.effectiveRole(of: admin, in: stored.record.organization) ?? .member >= .manager
+        let role: MeetingView.Role = isOrganizer ? .organizer : .staff
+        let now = try await txn.now()
+        return MeetingView(meeting: stored.record, version: stored.version, role: role, attendee: nil, now: now)
+    }
 }
 
 extension RecordView {
@@ -44,10 +53,5 @@ extension RecordView {
         if user == nil, let email = attendee.email { user = try await userID(confirmed: FoldedAddress(email)) }
         guard let user else { return false }
         return try await isBlocked(user)
-    }
-
-    func moderatorsView(of id: MeetingID, at now: Instant) async throws -> MeetingView {
-        let stored = try await meeting(id)
-        return MeetingView(meeting: stored.record, version: stored.version, role: .staff, attendee: nil, now: now)
     }
 }

@@ -146,11 +146,11 @@ package final class Meetings: Sendable {
         return try await requests.run(key, .init(.existingMeeting, id)) { txn in
             var view =
                 try await isAdmin && step == .cancel
-                ? txn.moderatorsView(of: id, at: txn.now()) : organized(id, by: user, in: txn)
+                ? moderated(id, by: user, in: txn) : organized(id, by: user, in: txn)
             let old = view.meeting
             try Self.validate(reason: reason, at: "/reason", in: txn)
             if step == .cancel { try old.requireNotArchived() }
-            guard try view.meeting.take(step, at: view.now) else { return answer(view) }
+            guard try view.meeting.take(step, at: view.now) else { return answer(view.redacted()) }
             if step == .cancel { view.meeting.cancelReason = reason }
             try await save(&view.meeting, replacing: old, at: view.now, in: txn)
             if step == .cancel {
@@ -159,7 +159,7 @@ package final class Meetings: Sendable {
                     in: txn
                 )
             }
-            return answer(view)
+            return answer(view.redacted())
         }
     }
 

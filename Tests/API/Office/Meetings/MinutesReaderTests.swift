@@ -44,6 +44,10 @@ import Testing
                 body: #"{"attendees": [{"username": "dan"}]}"#
             )
             try await expectMinutes(areShown: true)
+
+            let cancelledByAdmin = try await client.send(.post, meeting + "/cancel")
+            #expect(cancelledByAdmin.status == 200 && !cancelledByAdmin.text.contains("Zebra"))
+            expect(try await client.send(.get, meeting, as: ada).text.contains("Zebra"))
         }
     }
 
