@@ -42,7 +42,7 @@ final class SettingsFixture {
                 certificate: try authority.issue(node: id, in: security),
                 usesHTTPS: true
             )
-            try identity.folder(in: ClusterSettings(initial)).write(to: machine(id).root + "/etc/gala")
+            try identity.folder(in: SettingsTemplate(initial)).write(to: machine(id).root + "/etc/gala")
         }
         try setUpFirstMachine()
     }

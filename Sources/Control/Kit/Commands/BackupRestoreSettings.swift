@@ -71,6 +71,9 @@ struct BackupRestoreSettings: ParsableCommand {
 
     private func archive() throws -> SettingsArchive {
         if PrivateFile.exists("\(backup.directory)/\(NodeFolder.settingsName)") {
+            if try NodeFolder.holdsData(backup.directory) {
+                throw Failure.usage("\(backup.directory) includes its data.directory: name a copy without that")
+            }
             return try SettingsArchive(folder: backup.directory)
         }
         guard let key = try backup.key() else {

@@ -88,7 +88,7 @@ struct NodeFiles: ParsableArguments {
         }
     }
 
-    private func presentSettings(of cluster: ClusterConnection) async throws -> ClusterSettings {
+    private func presentSettings(of cluster: ClusterConnection) async throws -> SettingsTemplate {
         let response = try await cluster.request(.GET, "/v1/cluster")
         let shared = try SettingsSource(security: security).read(settings, cluster: ClusterView(response).cluster)
         try await LiveCredentials.fetch(from: response.endpoint, cluster).check(shared)
@@ -120,7 +120,7 @@ struct NodeFiles: ParsableArguments {
         listen: String?,
         http: String?,
         usesHTTPS: Bool,
-        _ shared: ClusterSettings,
+        _ shared: SettingsTemplate,
         _ authority: CertificateAuthority
     ) throws {
         guard let id = UInt64(node.node), let address = node.peers[node.node].flatMap({ HostAndPort($0) }) else {

@@ -11,15 +11,6 @@ struct LiveCredentials {
         var ids: Set<String> { Set(keys.map(\.kid)) }
     }
 
-    private struct Accounts: Decodable {
-        struct Account: Decodable {
-            let id: String
-            let tokenEpoch: UInt64?
-        }
-
-        let accounts: [Account]
-    }
-
     private struct Claims: Decodable {
         let sub: String
         let sid: String?
@@ -38,14 +29,12 @@ struct LiveCredentials {
     }
 
     /// Throws if a node with these settings would accept a replaced key, password or token.
-    func check(_ settings: ClusterSettings) throws {
+    func check(_ settings: SettingsTemplate) throws {
         if let keyIDs, settings.namedFiles[.tokenKeys]?.decoded(KeySet.self)?.ids != keyIDs {
             throw Failure.failed("The token keys in the settings are not the cluster's. \(SettingsSource.advice)")
         }
         guard let claims = operatorClaims else { return }
-        let account = settings.namedFiles[.accounts]?.decoded(Accounts.self)?.accounts.first { $0.id == claims.sub }
-        // Each new password and each revocation raises the epoch.
-        guard let account, account.tokenEpoch ?? 0 >= claims.epo ?? 0 else {
+        guard let epoch = settings.tokenEpochs[claims.sub], epoch >= claims.epo ?? 0 else {
             throw Failure.failed("The accounts in the settings are older than the cluster's. \(SettingsSource.advice)")
         }
     }

@@ -24,6 +24,14 @@ struct NodeFolder {
         return String(path.dropFirst(installed.count + 1))
     }
 
+    /// Whether a node keeps its log and tables in the folder of its settings. They must never be copied with those.
+    static func holdsData(_ folder: String) throws -> Bool {
+        let settings = try File.read("\(folder)/\(settingsName)")?.decoded(SettingsFile.self)
+        guard let data = settings?["data", "directory"]?.argument else { return false }
+        let path = FolderStorage(data.hasPrefix("/") ? data : "\(folder)/\(data)").location
+        return (path + "/").hasPrefix(FolderStorage(folder).location + "/") && access(path, F_OK) == 0
+    }
+
     /// Writes `node.json` last, so a folder that has it is complete.
     func write(to folder: String) throws {
         for (path, file) in files { try file.write(to: "\(folder)/\(path)") }

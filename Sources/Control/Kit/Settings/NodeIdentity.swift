@@ -13,7 +13,7 @@ struct NodeIdentity {
     /// Whether the node runs from the package or the image, and not in its folder.
     var isInstalled = true
 
-    func folder(in shared: ClusterSettings) throws -> NodeFolder {
+    func folder(in shared: SettingsTemplate) throws -> NodeFolder {
         let prefix = isInstalled ? NodeFolder.installed + "/" : ""
         var own = NodeFolder(settings: shared.source)
         own.files["node.pem"] = try .read(certificate.certificate)

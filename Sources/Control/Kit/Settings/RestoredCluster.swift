@@ -11,13 +11,13 @@ struct RestoredCluster {
     private static let firstStart = NodeFolder.File(text: "FIRST_START=--bootstrap --restore\n")
 
     let id = "restored-" + SymmetricKey(size: .bits128).withUnsafeBytes { $0.prefix(3).hexadecimal }
-    let shared: ClusterSettings
+    let shared: SettingsTemplate
     /// The folder of the machine that made the backup.
     private let lost: NodeFolder
 
     init(_ archive: SettingsArchive) throws {
         lost = try NodeFolder(archive)
-        shared = try ClusterSettings(lost)
+        shared = try SettingsTemplate(lost)
     }
 
     /// Writes the folder of a single node that keeps the lost one's number, certificate and paths.
@@ -50,8 +50,6 @@ struct RestoredCluster {
         let httpPort = Caddy.upstream(lost.settings).port
         let peerPort = lost.settings["node", "listen"]?.argument.flatMap { HostAndPort($0) }?.port ?? 7_101
         let peers = Dictionary(uniqueKeysWithValues: zip(1..., hosts).map { ("\($0)", "\($1):\(peerPort)") })
-        // Only a cluster that already served plain HTTP across machines goes on without TLS.
-        let usesHTTPS = lost.settings["http", "certificate"] != nil || lost.settings["node", "certificate"] == nil
         let endpoints = hosts.map { "\(usesHTTPS ? "https" : "http")://\($0):\(httpPort)" }.joined(separator: ",")
         let credentials = try credentials(changing: ["endpoint": endpoints, "authority": "/etc/gala/ca.pem"])
         try credentials?.write(to: "\(directory)/\(NodeFolder.credentialsName)")
@@ -76,6 +74,13 @@ struct RestoredCluster {
             // `galactl cert renew` must find one certificate for each node.
             for file in [certificate.certificate, certificate.key] { unlink(file) }
         }
+    }
+
+    /// Only a cluster that already served plain HTTP to other machines goes on without TLS.
+    private var usesHTTPS: Bool {
+        let host = lost.settings["http", "listen"]?.argument.flatMap { HostAndPort($0) }?.host ?? "localhost"
+        let wasLocal = host == "localhost" || host == "::1" || host.hasPrefix("127.")
+        return wasLocal || lost.settings["http", "certificate"] != nil
     }
 
     private static func requireNoNode(in directory: String) throws {

@@ -12,9 +12,13 @@ struct SettingsSource {
     var warn: (String) -> Void = { printError($0) }
 
     /// Prefers `--settings`, then this machine's node, and then the copies in the authority's directory.
-    func read(_ given: String?, cluster: String) throws -> ClusterSettings {
+    func read(_ given: String?, cluster: String) throws -> SettingsTemplate {
         if let given { return try read(given) }
-        if isMember(of: cluster) { return try ClusterSettings(of: installation) }
+        if isMember(of: cluster) {
+            do { return try SettingsTemplate(of: installation) } catch {
+                throw Failure.failed("\(error). \(Self.advice)")
+            }
+        }
         let template = "\(security)/\(NodeFolder.settingsName)"
         guard PrivateFile.exists(template) else {
             warn("node.json has no settings for mail or payments. \(Self.advice)")
@@ -34,12 +38,16 @@ struct SettingsSource {
         return own.contains(issuers.trimmed) || issuers.contains(own.trimmed)
     }
 
-    private func read(_ path: String) throws -> ClusterSettings {
+    private func read(_ path: String) throws -> SettingsTemplate {
         let isInstalled = FolderStorage(path).location == installation.root + Installation.settingsFile
         let folder = isInstalled ? path.parentFolder : path
-        if PrivateFile.exists("\(folder)/\(NodeFolder.settingsName)") {
-            return try resolve(NodeFolder(SettingsArchive(folder: folder)), in: folder)
-        }
+        let nodeFile = "\(folder)/\(NodeFolder.settingsName)"
+        guard PrivateFile.exists(nodeFile) else { return try readFile(path) }
+        if try NodeFolder.holdsData(folder) { return try readFile(nodeFile) }
+        return try resolve(NodeFolder(SettingsArchive(folder: folder)), in: folder)
+    }
+
+    private func readFile(_ path: String) throws -> SettingsTemplate {
         let file = try NodeFolder.File.read(path)
         if let shared = file?.decoded(SharedSettings.self) { return try resolve(shared.folder(), in: nil) }
         guard let settings = file?.decoded(SettingsFile.self), !settings.sections.isEmpty || settings.scalars.isEmpty
@@ -50,13 +58,13 @@ struct SettingsSource {
     }
 
     /// - Parameter directory: Stands for `/etc/gala`, which on this machine may be another cluster's.
-    private func resolve(_ folder: NodeFolder, in directory: String?) throws -> ClusterSettings {
+    private func resolve(_ folder: NodeFolder, in directory: String?) throws -> SettingsTemplate {
         var folder = folder
         let required: [SettingsFile.Name: String] = [.accounts: "accounts.json", .tokenKeys: "token-keys.json"]
         for (name, file) in required where folder.settings[name] == nil {
             folder.settings[name] = .text("\(NodeFolder.installed)/\(file)")
         }
-        let settings = try ClusterSettings(folder) { path in
+        let settings = try SettingsTemplate(folder) { path in
             for candidate in directory.map({ Self.candidates(for: path, in: $0) }) ?? [] {
                 if let file = try NodeFolder.File.read(candidate) { return file }
             }

@@ -13,7 +13,7 @@ struct SettingsUpdate {
     private var obsoleteFiles: [String] = []
     private var keepsOtherBackup = false
 
-    init(_ cluster: ClusterSettings, _ installation: Installation) throws {
+    init(_ cluster: SettingsTemplate, _ installation: Installation) throws {
         self.installation = installation
         old = try NodeFolder(SettingsArchive(folder: installation.root + NodeFolder.installed))
         new = try cluster.folder(for: old)
@@ -22,8 +22,8 @@ struct SettingsUpdate {
     }
 
     /// The node keeps a file where it is, unless the cluster's has other contents.
-    private mutating func keepPaths(_ cluster: ClusterSettings) throws {
-        let own = try ClusterSettings(of: installation).namedFiles
+    private mutating func keepPaths(_ cluster: SettingsTemplate) throws {
+        let own = try SettingsTemplate(of: installation).namedFiles
         for (name, file) in cluster.namedFiles where own[name]?.content == file.content {
             new.settings[name] = old.settings[name]
         }
@@ -55,7 +55,7 @@ struct SettingsUpdate {
 
     /// The machines' addresses in `http.trustedProxies` are no change, because the set-up adds them again.
     private func changedSettings() throws -> [String] {
-        let before = try ClusterSettings(old).folder(for: old, pathPrefix: nil).settings
+        let before = try SettingsTemplate(old).folder(for: old, pathPrefix: nil).settings
         return Set(before.names + new.settings.names).filter { before[$0] != new.settings[$0] }
             .map(\.description).sorted()
     }

@@ -15,12 +15,20 @@ struct SharedSettings: Codable {
     private var files: [String: String] = [:]
     private var binaryFiles: [String: Data]? = [:]
     private var publicFiles: [String]? = []
+    /// By setting: its file's path in `files`. `settings` has the original, because the previous release copies it.
+    private var namedPaths: [String: String]? = [:]
 
     init(of installation: Installation, now: Date = Date()) throws {
-        let cluster = try ClusterSettings(of: installation)
+        let cluster = try SettingsTemplate(of: installation)
         var folder = try cluster.folder(for: NodeFolder(settings: cluster.source))
         folder.settings.scalars = [:]
         folder.files[NodeFolder.stateName] = nil
+        var paths: [String: String] = [:]
+        for name in cluster.namedFiles.keys {
+            paths[name.description] = folder.settings[name]?.argument
+            folder.settings[name] = cluster.source[name]
+        }
+        namedPaths = paths
         settings = folder.settings
         state = try installation.state()
         move = state?.move
@@ -35,6 +43,9 @@ struct SharedSettings: Codable {
 
     func folder() throws -> NodeFolder {
         var folder = NodeFolder(settings: settings)
+        for name in settings.names {
+            if let path = namedPaths?[name.description] { folder.settings[name] = .text(path) }
+        }
         let contents = files.mapValues { Data($0.utf8) }.merging(binaryFiles ?? [:]) { text, _ in text }
         for (path, content) in contents {
             guard let name = NodeFolder.relativePath(of: path) else {
@@ -50,8 +61,13 @@ struct SharedSettings: Codable {
     ///
     /// The times are from two clocks, so they only refuse a command, which `--force` overrides.
     func requireCurrent(for installation: Installation) throws {
-        guard let writtenAt else { return }
-        let newer = try SettingsUpdate(ClusterSettings(folder()), installation).files(modifiedAfter: writtenAt)
+        let cluster = try SettingsTemplate(folder())
+        var newer = try SettingsUpdate(cluster, installation).files(modifiedAfter: writtenAt ?? .distantFuture)
+        // A node that has missed a new password writes a recent file with old accounts.
+        let own = try SettingsTemplate(of: installation).tokenEpochs
+        if newer.isEmpty, cluster.tokenEpochs.contains(where: { $0.value < own[$0.key] ?? 0 }) {
+            newer = ["operator accounts"]
+        }
         guard !newer.isEmpty else { return }
         throw Failure.failed(
             "The file is older than this machine's \(newer.joined(separator: ", ")), so nothing was changed. Write a "
@@ -62,11 +78,14 @@ struct SharedSettings: Codable {
     /// Returns the site that this machine's Caddy serves from now on.
     @discardableResult
     func apply(to installation: Installation, say: (String) -> Void = { _ in }) throws -> Caddy.Site? {
+        let cluster = try SettingsTemplate(folder())
+        // A missing file must be reported before the node is stopped.
+        if move != nil { _ = try SettingsUpdate(cluster, installation) }
         try move?.switchNode(installation)
         guard try installation.settings()["cluster", "id"] == settings["cluster", "id"] else {
             throw Failure.failed("the file is from another cluster, \(settings["cluster", "id"]?.argument ?? "")")
         }
-        try SettingsUpdate(ClusterSettings(folder()), installation).write(say: say)
+        try SettingsUpdate(cluster, installation).write(say: say)
         let site = state?.published
         if let state, let chosen = Machines.chosenProxies(settings, added: state.addedProxies) {
             try Machines(installation).trust(chosen, isServed: site != nil, say: say)

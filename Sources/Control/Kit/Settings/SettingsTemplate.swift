@@ -7,7 +7,7 @@ import FoundationEssentials
 ///     a backup ─────────────┘                             └─ backup restore-settings
 ///
 /// Only ``NodeOwnership`` has a list, so a new setting or file reaches every node without a change here.
-struct ClusterSettings {
+struct SettingsTemplate {
     /// All settings of the source. Its own ones are the defaults for a new node.
     let source: SettingsFile
     /// The contents of the files that shared settings name.
@@ -73,10 +73,25 @@ struct ClusterSettings {
         }
     }
 
+    /// By operator account. Each new password and each revocation raises an account's epoch.
+    var tokenEpochs: [String: UInt64] {
+        struct Account: Decodable {
+            let id: String
+            let tokenEpoch: UInt64?
+        }
+        struct Contents: Decodable { let accounts: [Account] }
+
+        let accounts = namedFiles[.accounts]?.decoded(Contents.self)?.accounts ?? []
+        return Dictionary(accounts.map { ($0.id, $0.tokenEpoch ?? 0) }, uniquingKeysWith: max)
+    }
+
     /// The steps that are left to the operator of a new node.
     var warnings: [String] {
         var warnings = missingFiles.map { "\($0.key) is \($0.value): copy that file to each new node yourself" }
             .sorted()
+        if let certificate = source["http", "certificate"], certificate != source["node", "certificate"] {
+            warnings.append("http.certificate is now from the cluster's authority: install your own on each new node")
+        }
         if source["etcd", "listen"] != nil {
             warnings.append("etcd.listen and etcd.urls are another node's: check them in node.json")
         }

@@ -8,7 +8,7 @@ import Testing
 @testable import GalactlKit
 
 /// Every procedure gives a node the cluster's present settings, and nothing that is another node's own.
-@Suite struct ClusterSettingsTests {
+@Suite struct SettingsTemplateTests {
     private let fixture: SettingsFixture
 
     init() throws { fixture = try SettingsFixture() }
@@ -53,12 +53,22 @@ import Testing
         expect(warnings.count == 1)
     }
 
+    @Test func aNodesDataIsNotShared() throws {
+        try fixture.first.changeSettings { $0["data", "directory"] = .text("data") }
+        try fixture.write("entries", to: "data/log", on: fixture.first)
+        let files = try fixture.join(on: fixture.second, settings: fixture.first.root + "/etc/gala").files
+        expect(files["data/log"] == nil && files["accounts.json"] == .init(text: "present"))
+    }
+
     @Test func secretsFromOutsideTheFolderAreIncluded() throws {
         try fixture.first.write("outside", to: "/twilio.json")
         try fixture.first.changeSettings { $0["twilio", "secrets"] = .text("/twilio.json") }
         let folder = try fixture.join(on: fixture.first)
         expect(folder.settings["twilio", "secrets"] == .text("/etc/gala/twilio.json"))
         expect(folder.files["twilio.json"] == .init(text: "outside"))
+        expect(try fixture.export().settings["twilio", "secrets"] == .text("/twilio.json"))
+        try fixture.export().apply(to: fixture.second)
+        expect(try SettingsTemplate(of: fixture.second).namedFiles.values.contains(.init(text: "outside")))
     }
 
     @Test func aCopyWithAReplacedPasswordOrTokenKeyIsRefused() throws {
@@ -67,7 +77,7 @@ import Testing
         func check(keys: Set<String>, epoch: Int) throws {
             let claims = Data(#"{"sub": "1", "epo": \#(epoch)}"#.utf8).base64EncodedString().filter { $0 != "=" }
             try LiveCredentials(keyIDs: keys, token: "header.\(claims).signature")
-                .check(ClusterSettings(of: fixture.first))
+                .check(SettingsTemplate(of: fixture.first))
         }
         try check(keys: ["a", "b"], epoch: 1)
         expect(isRefused(with: "accounts") { try check(keys: ["a", "b"], epoch: 2) })
@@ -110,6 +120,13 @@ import Testing
         try fixture.write("newer", to: "accounts.json", on: fixture.second)
         expect(isRefused(with: "accounts.json") { try file.requireCurrent(for: fixture.second) })
         try fixture.export(at: .distantFuture).requireCurrent(for: fixture.second)
+    }
+
+    @Test func aNewFileFromAnOutdatedNodeIsRefused() throws {
+        try fixture.write(#"{"accounts": [{"id": "1"}]}"#, to: "accounts.json", on: fixture.first)
+        try fixture.write(#"{"accounts": [{"id": "1", "tokenEpoch": 1}]}"#, to: "accounts.json", on: fixture.second)
+        let file = try fixture.export(at: .distantFuture)
+        expect(isRefused(with: "operator accounts") { try file.requireCurrent(for: fixture.second) })
     }
 
     @Test(arguments: ["/etc/gala/gateway.json", "/etc/gala/../gateway.json"])
@@ -160,6 +177,13 @@ import Testing
             )
         }
         expect(isRefused(with: "not empty") { try cluster.writeNodes(on: hosts, to: fixture.root + "/restored") })
+    }
+
+    @Test(arguments: ["127.0.0.1:7001": true, "0.0.0.0:7001": false])
+    func aRestoreOpensNoNewPlainPort(listen: String, usesHTTPS: Bool) throws {
+        try fixture.first.changeSettings { $0.sections["http"] = ["listen": .text(listen)] }
+        try fixture.restored().writeNodes(on: ["a.example"], to: fixture.root + "/restored")
+        expect(try (fixture.folder("restored/1").settings["http", "certificate"] != nil) == usesHTTPS)
     }
 
     @Test(arguments: ["a A", "a:7101", "a --to /etc/gala/", "a b c d e f g h"])
