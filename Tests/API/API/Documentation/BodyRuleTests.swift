@@ -145,7 +145,7 @@ extension ReadJSON {
         case .null: .null
         case .bool(let flag): .bool(flag)
         case .int(let number): .int(number)
-        case .fraction: preconditionFailure("no request has a fraction")
+        case .fraction(let number): .number(String(number))
         case .string(let text): .string(text)
         case .array(let elements): .array(elements.map(\.written))
         case .object(let members): .object(members.sorted { $0.key < $1.key }.map { ($0.key, $0.value.written) })

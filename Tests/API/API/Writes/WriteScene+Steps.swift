@@ -47,7 +47,7 @@ extension WriteScene {
         }
     }
 
-    private func filled(_ text: String) throws -> String {
+    func filled(_ text: String) throws -> String {
         let parts = text.split(separator: "$", omittingEmptySubsequences: false)
         return try parts.dropFirst().reduce(String(parts[0])) { done, part in
             let name = String(part.prefix(while: \.isLetter))
@@ -130,7 +130,7 @@ extension WriteScene {
         if mediaType.hasPrefix("image/") { return (SamplePicture.png, "image/png") }
         let lines = Array(text.replacing(#"\n"#, with: "\n").utf8)
         if text.hasPrefix("From:") { return (lines, "message/rfc822") }
-        guard mediaType.hasSuffix("json") else { return (lines, mediaType) }
+        guard mediaType.hasSuffix("json") else { return (lines, text.hasPrefix("{") ? "application/json" : mediaType) }
         return (Array(operation.smallestBody(with: text, try #require(client.contract)).utf8), mediaType)
     }
 

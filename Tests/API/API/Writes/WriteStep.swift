@@ -34,7 +34,7 @@ struct WriteStep: Sendable {
         try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0.hasSuffix(".txt") }.sorted()
     }
 
-    static func script(named name: String) throws -> [WriteStep] {
+    static func script(named name: String, in folder: String = folder) throws -> [WriteStep] {
         let text = try String(contentsOfFile: "\(folder)/\(name)", encoding: .utf8)
         var lines: ArraySlice<Line> = []
         for (index, line) in text.split(separator: "\n", omittingEmptySubsequences: false).enumerated() {
