@@ -11,6 +11,7 @@ import Testing
         $0.clients = 0
         $0.loop.store.raft.quiesceTicks = 200
         $0.loop.log.segmentBytes = 1 << 20
+        $0.loop.log.batchBytes = 256 << 10
     }
 
     private final class Write {

@@ -70,8 +70,9 @@ struct PacerTests {
             try file.finish()
             try engine.ingest(file)
         }
-        for _ in 0..<12 {
-            try engine.put("latest", value)
+        for number in 0..<12 {
+            try engine.put("latest", "")
+            try engine.put("row \(number)", value)
             try engine.flush()
         }
         gate.awaitOne()
