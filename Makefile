@@ -182,7 +182,7 @@ trial: python ## test with real nodes: NAME=backup; no NAME lists them
 # An unknown name is refused before the build.
 %-trial: python
 	@$(TRIAL) $* --help >/dev/null
-	@$(MAKE) --no-print-directory $(if $(filter package setup failover,$*),package,programs)
+	@$(MAKE) --no-print-directory $(if $(filter package setup failover settings,$*),package,programs)
 	$(TRIAL) $* $(if $(SHORT),--short) $(if $(filter upgrade trials,$*),$(OLDER_RELEASES)) $(OPTIONS)
 
 OLDER_RELEASES = $(if $(OLD),--old "$(OLD)") $(if $(VIA),--via $(VIA))

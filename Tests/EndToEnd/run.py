@@ -19,7 +19,18 @@ import time
 
 from harness import catalog, dependencies
 
-ONLY_BY_NAME = ("smoke", "conformance", "package", "setup", "s3", "s3-cost", "failover", "containers", "logs")
+ONLY_BY_NAME = (
+    "smoke",
+    "conformance",
+    "package",
+    "setup",
+    "s3",
+    "s3-cost",
+    "failover",
+    "settings",
+    "containers",
+    "logs",
+)
 
 
 def refuse(reason):

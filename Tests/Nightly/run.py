@@ -35,7 +35,7 @@ PARTS = {
     ),
     "package": Part(
         "the package on Debian 12 and 13",
-        ["make trial NAME=package", "Tests/EndToEnd/run.py setup failover containers logs s3 s3-cost"],
+        ["make trial NAME=package", "Tests/EndToEnd/run.py setup failover settings containers logs s3 s3-cost"],
         [
             "COMPRESSION=1 make trial NAME=package SHORT=1",
             "Tests/EndToEnd/run.py setup failover containers logs s3 --short",
