@@ -12,7 +12,7 @@ import json
 import re
 
 import pytest
-from fleet import BACKUPS, Fleet, copy, host_name
+from fleet import BACKUPS, Fleet, copy
 from harness import PASSWORD, check, eventually, gift, manual, random_key, say, wait_for
 from machine import base_system, do
 from node_api import Site
