@@ -64,7 +64,7 @@ extension DispatchAPI {
             } else {
                 _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.mia)
                 expect(try await api.get(order + "/feed", as: api.alan).code == "order-over")
-                expect(try await api.get(order, as: api.alan).text.contains("Zebra") == hasStarted)
+                expect(try await !api.get(order, as: api.alan).text.contains("Zebra"))
             }
             try await api.pass(seconds: 1)
             expect(try await api.status(of: order) == (hasStarted ? "unpaid" : "cancelled"))
