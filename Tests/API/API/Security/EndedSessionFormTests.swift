@@ -8,6 +8,7 @@ import Testing
         try await StaffScene.run { scene in
             let olga = try await scene.client.user("olga")
             let charity = try await scene.must(#"POST /organizations {"name": "Water"}"#, as: olga)
+            try await scene.must("POST /organizations/\(charity)/approve")
             if hasSecondFactor { try await scene.enroll(olga) }
             let (browser, path) = (try await scene.signIn(olga).browser, "/organizations/\(charity)/messages")
             let letter = try await browser.open(path).form()
