@@ -3,6 +3,7 @@
 No request breaks the rules of `verify`, so the cluster begins with the restore of one malformed row.
 """
 
+import shutil
 import struct
 import time
 
@@ -71,3 +72,32 @@ def test_each_problem_is_mailed_once(host):
     check(cluster.operator.send("PUT", "/v1/kv/a", 1).json["code"] == "disk-full", "that mail has left a full cluster")
     cluster[2].kill()
     expect(lost, "The cluster is unavailable")
+
+
+def test_a_node_with_old_accounts_is_an_incident_until_it_has_the_file(host):
+    sandbox = Sandbox(host).start()
+    settings = {"store": {"partitions": 2}, "incidents": {"graceSeconds": GRACE_SECONDS}}
+    cluster = Cluster(host).configure(settings, sandbox=sandbox)
+    current, copy = cluster.security / "accounts.json", cluster.directory / "accounts-of-3.json"
+    shutil.copy(current, copy)
+    cluster[3].configure({"security": {"accounts": copy}})
+    cluster.bootstrap()
+    path = f"/v1/users/{Client(cluster).sign_up('ada').id}"
+    ada = cluster.operator.ask("GET", path)
+    cluster.operator.must("PUT", f"{path}/roles", {"roles": ["admin"]}, version=ada.headers["ETag"])
+
+    def doctor():
+        return cluster.galactl("doctor", node=3, code=None).output
+
+    def mails():
+        return [mail for mail in sandbox.mails(ada.json["email"]) if "differ in who can log in" in mail["Subject"]]
+
+    wait_for(lambda: "nodes 1, 2, 3 have the same accounts" in doctor(), "the nodes agree")
+    cluster.run_program("gala", "end-tokens", "--accounts", current)
+    wait_for(lambda: "accounts differ between nodes 1, 2 and node 3" in doctor(), "doctor names the node")
+    wait_for(mails, "the incident is mailed", seconds=60, interval=1)
+
+    shutil.copy(current, copy)
+    cluster.sign_in_operator()
+    wait_for(lambda: "have the same accounts" in (text := doctor()) and " differ " not in text, "the incident ends")
+    check(len(mails()) == 1, "one mail for all nodes")

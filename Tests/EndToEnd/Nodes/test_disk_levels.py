@@ -7,9 +7,10 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from Backup.following import Follower, finding
 from harness import Client, wait_for
 from Namespaces.application import Application
-from Nodes.procedures import await_health, configure_three, mount_tmpfs
+from Nodes.procedures import await_health, configure_three, join, mount_tmpfs
 
 MEBIBYTE = 1 << 20
 AMPLE_MEBIBYTES = 4096
@@ -96,6 +97,38 @@ def test_a_majority_refuses_new_data_and_keeps_its_promises(cluster):
     for path in (f"/locks/leader?token={token}", f"/leases/{kept}", "/kv/old"):
         app.must("DELETE", path, final=[503])
     cluster.operator.must("POST", f"/v1/users/{user.id}/block", final=[503])
+
+
+def test_backups_and_changes_of_nodes_go_on_at_the_reserve(cluster):
+    cluster.operator.must("PUT", "/v1/kv/old", b"1")
+    reach("reserve", 220, *cluster)
+    before = finding(cluster, "backup")
+    cluster.run("galactl backup create single")
+    assert finding(cluster, "backup") != before
+
+    (cluster.directory / "history").mkdir()
+    follower = Follower(cluster, "galactl backup follow history --interval 1")
+    follower.await_checkpoint()
+    cluster.operator.must("DELETE", "/v1/kv/old", final=[503])
+    follower.await_checkpoint()
+    follower.stop()
+    assert "disk-full" not in follower.log.read_text()
+
+    join(cluster, 4)
+
+
+def test_an_admin_and_their_keys_are_removed_at_the_reserve(cluster):
+    ada = Client(cluster).sign_up("ada")
+    cluster.run("galactl user role ada admin")
+    admin = Client(cluster).sign_in("ada")
+    key = admin.must("POST", "/v1/api-keys", {"name": "deploy", "scopes": ["cluster"]})
+    program = Client(cluster, key["secret"])
+    reach("reserve", 220, *cluster)
+    for command in ("role ada donor", "sign-out ada", "block ada", "erase ada"):
+        cluster.run(f"galactl user {command}", words="deploy")
+    program.must("GET", "/v1/cluster")
+    cluster.run(f"galactl user erase {ada.id} --revoke-keys", words=f"API key {key['id']} is revoked")
+    wait_for(lambda: program.send("GET", "/v1/cluster").status == 401, "the key is refused")
 
 
 def test_a_deletion_whose_copies_do_not_fit_is_refused_and_batches_free_the_space(cluster):
