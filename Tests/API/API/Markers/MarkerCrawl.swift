@@ -83,10 +83,12 @@ struct MarkerCrawl {
         // These routes ignore the caller, so the visitor reads them for everybody.
         if route.operation?.access == .nobody, !hasParameters, reader.authorization != nil { return [] }
         if isEntitled, route.isPage, hasParameters, readAddresses.contains(address) { return [] }
+        // An open feed keeps polling, and one that has sent an event is enough for the positive control.
+        if isEntitled, feeds.contains(where: { $0.route == route.path && $0.body.hasEvent }) { return [] }
         let reply = try await scene.client.send(.get, address, reader.headers(for: route))
         if reply.isFeed {
             feeds.append(.init(reader: reader.name, route: route.path, body: reply.body))
-            for id in scene.values["last-event-id", default: []] {
+            for id in scene.values["last-event-id", default: []] where !route.isPage {
                 let resumed = try await scene.client.send(
                     .get,
                     address,
