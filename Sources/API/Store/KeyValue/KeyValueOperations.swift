@@ -30,7 +30,11 @@ package struct KeyValueOperations: CoreRouteGroup {
         ]
         let operations =
             [list, value, Self.put("/v1/kv"), Self.delete("/v1/kv")] + (hasTransactions ? transactions : [])
-        return operations.map { Route(described: $0) }
+        return operations.map { operation in
+            var operation = operation
+            operation.endsInWildcard = operation.path.hasSuffix("{key}")
+            return Route(described: operation)
+        }
     }
 
     private static let consistency = ParameterDescription(

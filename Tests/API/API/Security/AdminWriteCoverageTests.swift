@@ -54,10 +54,17 @@ import Testing
             let token = try await browser.open("/me/password").form().fields["token"] ?? ""
             let old = PageAccessScene.Person(name: "admin", browser: browser, token: token)
             var scene = try await PageAccessScene(staff.site.server, staff.client)
+            // Reverting the store does not restore the tokens of a user who was blocked.
+            let bystander = try await staff.client.user("bystander").id
             for line in try PageMatrix().lines {
                 switch line {
                 case .request(let request): try await scene.run(request)
-                case .row(let row): try await scene.audit(row, as: old, staff.site.server)
+                case .row(let row):
+                    let address = scene.filled(
+                        row.address,
+                        preferring: row.access == .admins ? ["users": bystander] : [:]
+                    )
+                    try await scene.audit(row, at: address, as: old, staff.site.server)
                 }
             }
         }
@@ -122,13 +129,14 @@ extension WriteScene {
 }
 
 extension PageAccessScene {
-    fileprivate func audit(_ row: PageMatrix.Row, as old: Person, _ server: TestServer) async throws {
+    fileprivate func audit(_ row: PageMatrix.Row, at address: String, as old: Person, _ server: TestServer) async throws
+    {
         let exception = AdminWriteException.all[.post(row.path)]
         // Agents handle cases too.
         guard row.hasForm, ![.public, .link, .users].contains(row.access), exception != .exempt,
             !row.path.hasPrefix("/support")
         else { return }
-        let (address, recent) = (filled(row.address), try person("operator"))
+        let recent = try person("operator")
         let page = row.hasPage ? try await undoing { try await recent.browser.open(address) }.page : nil
         for fields in submissions(row, on: page) {
             let typed = fields.merging(["remark": "typed-text"]) { $1 }
