@@ -169,7 +169,7 @@ class Cluster(dispatch.Cluster):
                 return False
             time.sleep(1)
             before, files = files, self.table_files(peers.NODES)
-            if files != before or self.status()["underWay"]:
+            if files != before or self.status().get("underWay", True):
                 since = time.monotonic()
         return True
 
