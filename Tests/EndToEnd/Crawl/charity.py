@@ -119,6 +119,7 @@ class Charity:
         post(f"{self.api}/deposits", {"date": self.today, "giftIds": [deposited]})
         file, csv = b"name,amount,date\nBo Birch,10,2020-01-01\n", {"Content-Type": "text/csv"}
         self.owner.must("POST", f"{self.api}/imports?eventId={self.cause}", file, key="import", headers=csv)
+        self.import_bank_statement()
         declaration = {"donorId": self.donor.id, "details": HOME, "madeOn": self.today, "from": self.today}
         post(f"{self.api}/gift-aid/declarations", declaration)
         post(f"{self.api}/gift-aid/claims", {})
@@ -128,6 +129,14 @@ class Charity:
         for name in ("donations", "sales", "attendance", "refunds", "statement", "orders"):
             path = "/v1/reports/" + post("/v1/reports", own | {"report": name, "format": "pdf"})["id"]
             wait_for(lambda path=path: self.owner.get(path)["status"] == "ready", f"the report {name}")
+
+    def import_bank_statement(self):
+        """Its lines have decisions, which a plain list of gifts lacks."""
+        file, csv = b"name,amount,date,balance\nCy Cedar,5,2025-01-02,5\n", {"Content-Type": "text/csv"}
+        made = self.owner.must("POST", f"{self.api}/imports?eventId={self.cause}", file, key="statement", headers=csv)
+        path = f"/v1/imports/{made['id']}"
+        self.owner.post(f"{path}/confirm", None)
+        wait_for(lambda: self.owner.get(f"{path}/decisions")["items"], "the statement is booked")
 
     def meet(self):
         meeting = {"name": "Trustees", "start": moment(-2, 10)[:16], "timeZone": ZONE, "recurrence": "FREQ=WEEKLY"}
@@ -158,6 +167,7 @@ class Charity:
 
     def run_an_application(self):
         self.admin.must("POST", "/v1/namespaces", {"name": "till"})
+        self.admin.must("POST", "/v1/api-keys", {"name": "Till", "namespace": "till", "scopes": ["read"]})
         lease = self.admin.must("POST", "/v1/namespaces/till/leases", {"ttlSeconds": 3_600})["id"]
         self.admin.must("POST", "/v1/namespaces/till/locks/leader", {"lease": lease})
 

@@ -115,7 +115,7 @@ def test_every_page_is_reached_and_no_link_is_broken(crawls, role):
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_every_page_leads_back(crawls, role):
+def test_every_page_leads_back(crawls, charity, role):
     findings = []
     for crawl in crawls[role]:
         for address, page in crawl.pages.items():
@@ -124,7 +124,11 @@ def test_every_page_leads_back(crawls, role):
                 continue
             if not crawl.leads_to("/", address, steps=3 if "door" in page.classes else 1):
                 findings.append(f"{address} does not lead to the start page")
-            if routes.WORKSPACE.match(route_at(address)) or address.startswith("/console"):
+            # The header links only a user's own teams. The admin visits the charity from the console.
+            if role == "admin" and address.startswith(f"/organizations/{charity.id}"):
+                if not page.sections or "/console" not in page.links:
+                    findings.append(f"the sidebar of {address} does not lead back to the console")
+            elif routes.WORKSPACE.match(route_at(address)) or address.startswith("/console"):
                 if not page.sections or page.sections[0] not in crawl.pages["/"].links:
                     findings.append(f"the sidebar of {address} does not begin at a link of the header: {page.sections}")
     expect_none(findings)
