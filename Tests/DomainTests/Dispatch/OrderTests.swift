@@ -227,7 +227,11 @@ private struct OrderScene {
             try await scene.start()
             let closed = try await scene.take(.stop, by: scene.world.rita)
             #expect(closed.status == .closed && closed.billing.invoice != nil && closed.releasedAt != nil)
-            expect(try await scene.take(.stop) == closed)
+            expect(try await scene.take(.stop, by: scene.world.rita) == closed)
+            // The associate is released, and no longer sees the place.
+            var redacted = closed
+            redacted.details.erase()
+            expect(try await scene.take(.stop) == redacted)
         }
     }
 
