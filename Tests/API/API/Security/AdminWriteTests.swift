@@ -26,7 +26,7 @@ import Testing
             let witness = try await scene.oldAdmin().user
             let thief = try await scene.signIn(witness).user
             _ = try await scene.site.mails(to: "theadmin@example.org")
-            try await scene.promote(scene.client.user("eve"), by: thief)
+            try await scene.promote(scene.client.user("accomplice"), by: thief)
             let jobs = try #require(try await scene.send("GET /jobs").json["items"].array)
             #expect(jobs.contains { $0["kind"].string == "security-change" })
             for job in jobs {
