@@ -25,7 +25,7 @@ import Testing
 
     @Test func everyWriteOperationIsInAScript() async throws {
         let writes = try await WriteOperations(TestServer(sandbox: SandboxWorld()))
-        let steps = try WriteStep.scriptNames().flatMap(WriteStep.script).flatMap(Self.required)
+        let steps = try WriteStep.scriptNames().flatMap { try WriteStep.script(named: $0) }.flatMap(Self.required)
         let covered = Set(steps.compactMap { writes.operation(of: $0)?.methodAndPath })
         let wanted = writes.all.filter { operation in !Self.exempt.contains { operation.path.hasPrefix($0) } }
         let missing = wanted.map(\.methodAndPath).filter { !covered.contains($0) }
