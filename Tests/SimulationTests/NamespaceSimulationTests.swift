@@ -25,5 +25,10 @@ import Testing
         )
     }
 
+    @Test func aMeasurementDoesNotEndWithOutdatedExpiriesCounted() {
+        let run = runner.run(1_000_119, seconds: 10)
+        #expect(run.coverage.figures.contains { $0.name == "usages compared" && $0.count > 0 })
+    }
+
     @Test func isDeterministic() { runner.expectDeterminism(1, seconds: 4) }
 }

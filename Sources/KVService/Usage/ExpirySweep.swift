@@ -20,10 +20,13 @@ struct ExpirySweep {
         suspected = max(0, suspected + keys - expiries)
     }
 
+    static func isDue(outdated: Int, of expiries: Int) -> Bool {
+        outdated > 0 && outdated * rowsPerWrite + pageEntries >= expiries
+    }
+
     mutating func beginIfDue(expiries: Int, keys: Int, _ layout: NamespaceKeys) {
         if expiries == 0 { (cursor, suspected) = (nil, 0) }
-        let outdated = max(suspected, expiries - keys)
-        guard cursor == nil, outdated > 0, outdated * Self.rowsPerWrite + Self.pageEntries >= expiries else { return }
+        guard cursor == nil, Self.isDue(outdated: max(suspected, expiries - keys), of: expiries) else { return }
         (cursor, suspected) = (layout.key(.expiries), 0)
     }
 

@@ -47,7 +47,11 @@ struct UsageMeasurement {
         guard level >= .sizeChanges else { return .empty }
         if ledger.isComplete, hasSweepFailed { return .routine }
         if !ledger.isComplete || ledger.outcomes.cursor != nil { return .urgent }
-        guard ledger.expiries.cursor != nil else { return .empty }
+        guard ledger.expiries.cursor != nil else {
+            // The count includes expiries that a concurrent step has removed since, or that the pass had gone by.
+            let expiries = ledger.rows(in: .expiries)
+            return ExpirySweep.isDue(outdated: expiries - ledger.rows(in: .data), of: expiries) ? .routine : .empty
+        }
         return removedRows > 0 ? .urgent : .routine
     }
 
