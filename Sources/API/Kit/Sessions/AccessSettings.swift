@@ -1,6 +1,6 @@
 package import DomainCore
 
-/// What decides who can log in on one node, in a form that can be compared and holds no secret.
+/// A node's accounts, token keys and login rules, in a form that can be compared and holds no secret.
 package struct AccessSettings: Record, Hashable {
     /// A digest of the operators' accounts. It cannot be used to test passwords, because their salts are not disclosed.
     package let accounts: [UInt8]

@@ -75,7 +75,7 @@ struct SettingsUpdate {
         }
         for name in obsoleteFiles { try FileManager.default.removeItem(atPath: path(of: name)) }
         try installation.changeSettings { $0 = new.settings }
-        // After the settings, because the old state tells which of the old proxies were machines.
+        // After the settings, because the old state records which of the old proxies were machines.
         try new.files[NodeFolder.stateName]?.write(to: path(of: NodeFolder.stateName))
         let changes = try changedSettings() + changedFiles + obsoleteFiles
         if !changes.isEmpty { say("Changed: \(changes.joined(separator: ", ")).") }
