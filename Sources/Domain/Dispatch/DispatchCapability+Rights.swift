@@ -25,7 +25,13 @@ extension DispatchCapability: RightsProvider {
             }
             let request = PageRequest(limit: ordersPerSweep, after: cursor)
             let page = try await run.snapshot.page(Order.lists, under: lists, request)
-            return ({ try await withdrawBarred(page.items.map(\.record.id), context, in: $0) }, page.next)
+            let changes: JobChanges = { txn in
+                try await withdrawBarred(page.items.map(\.record.id), context, in: txn)
+                if case .user(let user) = holder, try await txn.isBlocked(user) {
+                    try await txn.dropAssignments(of: user, in: nil, by: nil)
+                }
+            }
+            return (changes, page.next)
         }
         return [orders]
     }

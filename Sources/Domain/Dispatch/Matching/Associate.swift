@@ -7,14 +7,18 @@ package import DomainCore
 package struct Associate: Record, Hashable {
     package let user: UserID
     package internal(set) var isOnline = false
-    package internal(set) var task = Assignment.none
+    package internal(set) var task = Work.none
     /// The offers that have expired since they last answered one or went online.
     package internal(set) var expiries = 0
     /// When they were last released from an order.
     package internal(set) var lastOrderAt: Instant?
+    /// The requests whose ``RequestAssignment`` names them.
+    var assignments: [DispatchRequestID] = []
+    /// Those among them that wait for the end of the current order. They precede automatic offers.
+    var dueAssignments: [DispatchRequestID] = []
     package var unknownFields = UnknownFields()
 
-    package enum Assignment: Hashable, Sendable {
+    package enum Work: Hashable, Sendable {
         case none
         case offer(DispatchOfferID)
         case order(OrderID)
@@ -26,7 +30,12 @@ package struct Associate: Record, Hashable {
 
     package var order: OrderID? { if case .order(let id) = task { id } else { nil } }
 
-    var isFree: Bool { isOnline && task == .none }
+    var isFree: Bool { isOnline && task == .none && dueAssignments.isEmpty }
+
+    mutating func removeAssignment(_ request: DispatchRequestID) {
+        assignments.removeAll { $0 == request }
+        dueAssignments.removeAll { $0 == request }
+    }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         user = try reader.id(1)
@@ -34,9 +43,11 @@ package struct Associate: Record, Hashable {
         let offer: DispatchOfferID? = try reader.id(ifPresent: 3)
         let order: OrderID? = try reader.id(ifPresent: 4)
         guard offer == nil || order == nil else { throw RecordError("an associate has an offer and an order") }
-        task = offer.map(Assignment.offer) ?? order.map(Assignment.order) ?? Assignment.none
+        task = offer.map(Work.offer) ?? order.map(Work.order) ?? Work.none
         expiries = Int(try reader.signed(5))
         lastOrderAt = try reader.instant(ifPresent: 6)
+        assignments = try reader.numbers(7).map { DispatchRequestID($0) }
+        dueAssignments = try reader.numbers(8).map { DispatchRequestID($0) }
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -46,6 +57,8 @@ package struct Associate: Record, Hashable {
         writer.id(4, order)
         writer.signed(5, Int64(expiries))
         writer.instant(6, lastOrderAt)
+        writer.numbers(7, assignments.map(\.rawValue))
+        writer.numbers(8, dueAssignments.map(\.rawValue))
     }
 }
 

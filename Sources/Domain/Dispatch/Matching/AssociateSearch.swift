@@ -8,7 +8,7 @@ struct AssociateSearch: Record, Hashable {
     let request: UInt64
     let createdAt: Instant
     let until: Instant
-    /// False while an offer is open, and once the search has made too many.
+    /// False while an offer or an assignment is open, and once the search has made too many.
     let needsOffer: Bool
     let organization: OrganizationID
     let place: GeoPoint
@@ -103,8 +103,14 @@ struct Qualification {
         zones = engagement.zones.map { Set($0.map(\.searchable)) }
     }
 
-    func covers(_ search: AssociateSearch) -> Bool {
-        (zones?.contains(search.zone) ?? true) && search.skills.allSatisfy(skills.contains)
+    func covers(_ search: AssociateSearch) -> Bool { covers(zone: search.zone, skills: search.skills) }
+
+    func covers(_ request: DispatchRequest) -> Bool {
+        covers(zone: request.terms.zone.searchable, skills: request.requiredSkills.map(\.searchable))
+    }
+
+    private func covers(zone: String, skills required: [String]) -> Bool {
+        (zones?.contains(zone) ?? true) && required.allSatisfy(skills.contains)
     }
 }
 

@@ -66,7 +66,7 @@ package struct Associates: Sendable {
         }.value
     }
 
-    /// Ends an engagement, if there is one. The organization's open offer or ongoing order is withdrawn.
+    /// Ends an engagement, if there is one. The organization's offer, assignments and ongoing order are withdrawn.
     ///
     /// - Parameter caller: A manager, or the associate, whom the organization then cannot engage again.
     /// - Throws: `not-found`, or a store error.
@@ -83,7 +83,7 @@ package struct Associates: Sendable {
             {
                 try await OrderEditor.withdraw(order, by: caller, context, in: txn)
             }
-            return try await Self.dismiss(user, from: organization, in: txn)
+            return try await Self.dismiss(user, from: organization, by: caller, in: txn)
         }.value
         if let request { await matcher.follow(request: request, associate: user) }
     }
@@ -108,10 +108,12 @@ package struct Associates: Sendable {
     static func dismiss(
         _ user: UserID,
         from organization: OrganizationID,
+        by actor: UserID? = nil,
         in txn: Transaction
     ) async throws -> DispatchRequestID? {
         guard let engagement = try await txn.engagement(of: user, in: organization) else { return nil }
         try await txn.remove(engagement)
+        try await txn.dropAssignments(of: user, in: organization, by: actor)
         guard let offer = try await txn.openOffer(to: user) else { return nil }
         var editor = try await DispatchRequestEditor(offer.request, in: txn)
         guard editor.request.terms.organization == organization else { return nil }
@@ -196,6 +198,7 @@ package struct Associates: Sendable {
             rating: try await snapshot.ratings(of: [user], as: .associate)[0],
             offer: offer,
             order: order,
+            assignments: try await snapshot.assignedRequests(of: associate).map(AssignmentView.init),
             balances: try await snapshot.associateBalances(of: user),
             at: snapshot.timestamp
         )
@@ -232,6 +235,8 @@ package struct AssociateStatus: Sendable {
     package let offer: DispatchOffer?
     /// Until the associate is released from it.
     package let order: OrderView?
+    /// Earliest first.
+    package let assignments: [AssignmentView]
     package let balances: [Money]
     /// The snapshot that it was read in.
     package let at: Timestamp

@@ -33,14 +33,8 @@ package struct DispatchOffers: Sendable {
             if let order = offer.order { return answer(try await txn.associateView(of: order)) }
             var editor = try await DispatchRequestEditor(request, in: txn)
             try Self.requireOpen(offer.status(at: editor.now))
-            // An erasure withdraws offers only after its first commit, and must not meet a new order.
-            // A personal organization has its owner's id. Creating the order checks the requester.
-            for party in [user, UserID(editor.request.terms.organization.rawValue)] {
-                if try await txn.isErased(party) { try Self.requireOpen(.withdrawn) }
-            }
-            let (terms, requester) = (editor.request.terms, editor.request.requester)
-            if try await txn.isBarred(terms, for: requester, servedBy: user) { try Self.requireOpen(.withdrawn) }
-            try await txn.acceptEngagement(of: user, in: terms.organization)
+            if try await !txn.mayServe(editor.request, user) { try Self.requireOpen(.withdrawn) }
+            try await txn.acceptEngagement(of: user, in: editor.request.terms.organization)
             try await editor.accept(as: orderID)
             try await editor.save()
             let order = try await OrderEditor.create(orderID, from: editor.request, associate: user, context, in: txn)

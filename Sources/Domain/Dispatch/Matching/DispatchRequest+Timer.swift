@@ -2,17 +2,23 @@ internal import DomainCore
 internal import KVStore
 
 extension DispatchRequest {
-    /// Begins the search of a scheduled request, expires an offer, or ends a search that found nobody.
+    /// Begins the search of a scheduled request, expires an offer, advances an assignment, or ends a search.
     static let timer = RecordTimer<Self>(
         JobKind(210, "dispatch-request-timer"),
         subject: { $0.id.rawValue },
         due: { $0.timerDue }
     )
 
-    static let timerHandler = timer.handler(key: { MatchingKeys.request(DispatchRequestID($0)) }, fire: fire)
+    static func timerHandler(_ context: DispatchContext) -> JobHandler {
+        timer.handler(
+            key: { MatchingKeys.request(DispatchRequestID($0)) },
+            fire: { try await fire($0, due: $1, context, in: $2) }
+        )
+    }
 
-    private static func fire(_ request: Self, due: Instant, in txn: Transaction) async throws {
+    private static func fire(_ request: Self, due: Instant, _ context: DispatchContext, in txn: Transaction) async throws {
         var editor = try await DispatchRequestEditor(request.id, notBefore: due, in: txn)
+        if let assignment = request.assignment { return try await editor.advance(assignment, context) }
         if request.status == .scheduled {
             try editor.beginSearch()
             try await editor.giveUpIfBarred()

@@ -10,8 +10,9 @@ package struct DispatchRequestID: HomedIdentifier {
 /// A user's request for an associate. Every change goes through ``DispatchRequestEditor``.
 package struct DispatchRequest: Record, Hashable {
     package let id: DispatchRequestID
+    /// For a caller, an id that has no account: see ``RequestDetails/enteredBy``.
     package let requester: UserID
-    package let terms: RequestTerms
+    package internal(set) var terms: RequestTerms
     package internal(set) var details: RequestDetails
     /// The estimate and the reserved promo code. Each order begins with a copy.
     package let billing: OrderBilling
@@ -33,6 +34,11 @@ package struct DispatchRequest: Record, Hashable {
     /// The order of a matched request, or the one that was cancelled with it.
     package internal(set) var order: OrderID?
     var revision: UInt64 = 0
+    package internal(set) var assignment: RequestAssignment?
+    /// The associate who declined the latest assignment, let it expire or withdrew from it.
+    package internal(set) var droppedBy: UserID?
+    /// Stored, because the timer and the queue entry that a node of level 6 has written derive from ``searchUntil``.
+    var searchesUntilStart = false
     package var unknownFields = UnknownFields()
 
     package enum Status: UInt64, Hashable, Sendable, CaseIterable {
@@ -45,13 +51,13 @@ package struct DispatchRequest: Record, Hashable {
         package var name: String { self == .noAssociate ? "no-associate" : "\(self)" }
     }
 
-    enum Event: Hashable, Sendable { case begin, accept, giveUp, searchAgain, cancel }
+    enum Event: Hashable, Sendable { case begin, accept, giveUp, searchAgain, reopen, cancel }
 
     static let lifeCycle = LifeCycle<Status, Event>([
         .init(.scheduled, .begin, .searching), .init(.searching, .accept, .matched),
         .init(.searching, .giveUp, .noAssociate), .init(.matched, .searchAgain, .searching),
         .init(.scheduled, .cancel, .cancelled), .init(.searching, .cancel, .cancelled),
-        .init(.matched, .cancel, .cancelled),
+        .init(.matched, .cancel, .cancelled), .init(.noAssociate, .reopen, .searching),
     ])
 
     package struct OpenOffer: Hashable, Sendable {
@@ -82,20 +88,23 @@ package struct DispatchRequest: Record, Hashable {
     package var estimate: OrderBill { billing.bill }
 
     /// No offer is made from this time on. An open one may still be accepted.
-    package var searchUntil: Instant { searchFrom.advanced(by: .seconds(terms.rules.searchSeconds)) }
+    package var searchUntil: Instant {
+        let end = searchFrom.advanced(by: .seconds(terms.rules.searchSeconds))
+        return searchesUntilStart ? max(end, neededAt) : end
+    }
 
     /// The number of different associates who were asked in the latest search, or have dropped out.
     package var askedCount: Int { Set(asked + excluded).count }
 
-    var isOpen: Bool { status == .scheduled || status == .searching }
+    package var isOpen: Bool { status == .scheduled || status == .searching }
 
-    var isWaiting: Bool { status == .searching && openOffer == nil }
+    var isWaiting: Bool { status == .searching && openOffer == nil && assignment == nil }
 
     /// The due time of the request's one ``timer``, or nil if it needs none.
     var timerDue: Instant? {
         switch status {
-        case .scheduled: searchFrom
-        case .searching: openOffer?.expiresAt ?? searchUntil
+        case .scheduled: assignment?.dueAt ?? searchFrom
+        case .searching: assignment?.dueAt ?? openOffer?.expiresAt ?? searchUntil
         case .matched, .noAssociate, .cancelled: nil
         }
     }
@@ -119,6 +128,9 @@ package struct DispatchRequest: Record, Hashable {
         order = try reader.id(ifPresent: 16)
         revision = try reader.number(17)
         missed = try reader.numbers(18).map { UserID($0) }
+        assignment = try reader.record(ifPresent: 19)
+        droppedBy = try reader.id(ifPresent: 20)
+        searchesUntilStart = try reader.flag(ifPresent: 21) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -140,6 +152,9 @@ package struct DispatchRequest: Record, Hashable {
         writer.id(16, order)
         writer.number(17, revision)
         writer.numbers(18, missed.map(\.rawValue))
+        writer.record(19, assignment)
+        writer.id(20, droppedBy)
+        writer.flag(21, searchesUntilStart ? true : nil)
     }
 }
 
@@ -158,13 +173,22 @@ package struct RequestDetails: Record, Hashable {
     package var recipient: String?
     package var note: String?
     package var promoCode: String?
+    /// The number at which the client can be reached while the order runs, in E.164 format.
+    package var contactPhone: String?
+    /// The name of a client without an account, for whom a manager makes the request.
+    package var callerName: String?
+    /// That manager. They are no party to the order, so their access ends with their role, and its bill is not theirs.
+    package internal(set) var enteredBy: UserID?
     package var unknownFields = UnknownFields()
 
     package init(place: GeoPoint) { self.place = place }
 
+    package var isForCaller: Bool { enteredBy != nil }
+
     /// Removes the personal data. Skills go too, because they can reveal a need for care.
     package mutating func erase() {
         (place, address, recipient, note) = (nil, nil, nil, nil)
+        (contactPhone, callerName) = (nil, nil)
         skills = []
     }
 
@@ -178,6 +202,9 @@ package struct RequestDetails: Record, Hashable {
         recipient = try reader.text(ifPresent: 7)
         note = try reader.text(ifPresent: 8)
         promoCode = try reader.text(ifPresent: 9)
+        contactPhone = try reader.text(ifPresent: 10)
+        callerName = try reader.text(ifPresent: 11)
+        enteredBy = try reader.id(ifPresent: 12)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -190,5 +217,8 @@ package struct RequestDetails: Record, Hashable {
         writer.text(7, recipient)
         writer.text(8, note)
         writer.text(9, promoCode)
+        writer.text(10, contactPhone)
+        writer.text(11, callerName)
+        writer.id(12, enteredBy)
     }
 }

@@ -9,10 +9,11 @@ package import KVStore
 ///                    ▼    └──────────┘                                   └────────────┘ expired
 ///              no-associate
 struct DispatchRequestEditor {
-    private(set) var request: DispatchRequest
+    var request: DispatchRequest
     let now: Instant
     private let original: DispatchRequest?
-    private let txn: Transaction
+    let txn: Transaction
+    var assignmentChanges: [AssignmentChange] = []
     private var notices: [MatchingNotification.Content] = []
 
     /// When the ``MatchingPass`` for a request that begins to wait is due.
@@ -72,8 +73,9 @@ struct DispatchRequestEditor {
     }
 
     /// Cancels the request. The caller cancels its order, if it has one.
-    mutating func cancel() async throws {
+    mutating func cancel(by actor: UserID? = nil) async throws {
         try take(.cancel)
+        try await closeAssignment(as: .revoked, by: actor)
         if request.openOffer != nil { try await closeOffer(as: .withdrawn) }
         try await txn.returnPromo(request.billing.promo, of: request.id.rawValue)
     }
@@ -120,17 +122,18 @@ struct DispatchRequestEditor {
     mutating func accept(as order: OrderID) async throws {
         try take(.accept)
         (request.order, request.missed) = (order, [])
+        request.droppedBy = nil
         try await closeOffer(as: .accepted)
     }
 
     @discardableResult
-    private mutating func closeOffer(as status: DispatchOffer.Status) async throws -> DispatchOffer {
+    mutating func closeOffer(as status: DispatchOffer.Status) async throws -> DispatchOffer {
         guard let open = request.openOffer, var offer = try await txn.dispatchOffer(open.id, to: open.associate),
             var associate = try await txn.associate(open.associate)?.record, associate.offer == open.id
         else { throw TransactionError.unreadable("request \(request.id) and its associate disagree about the offer") }
         request.openOffer = nil
         (offer.status, offer.order) = (status, request.order)
-        associate.task = request.order.map(Associate.Assignment.order) ?? Associate.Assignment.none
+        associate.task = request.order.map(Associate.Work.order) ?? Associate.Work.none
         if status == .expired { associate.expiries += 1 } else if status != .withdrawn { associate.expiries = 0 }
         if associate.expiries >= MatchingLimits.expiries { associate.isOnline = false }
         txn.put(offer, at: MatchingKeys.offer(offer.id, to: offer.associate))
@@ -140,7 +143,7 @@ struct DispatchRequestEditor {
 
     // MARK: Saving
 
-    private mutating func take(_ event: DispatchRequest.Event) throws {
+    mutating func take(_ event: DispatchRequest.Event) throws {
         let next = try DispatchRequest.lifeCycle.next(from: request.status, on: event) { $0.name }
         request.status = next ?? request.status
     }
@@ -149,6 +152,9 @@ struct DispatchRequestEditor {
     mutating func save(nextPass: NextPass = .now) async throws {
         guard request != original else { return }
         request.revision += 1
+        if request.isOpen, request.details.startsAt != nil, txn.level >= .dispatchBoard {
+            request.searchesUntilStart = true
+        }
         if let original { try await txn.save(request, replacing: original) } else { try await txn.insert(request) }
         if request.isWaiting, original?.isWaiting != true {
             let due = nextPass == .now ? now : MatchingPass.tick(after: now)
@@ -168,12 +174,13 @@ struct DispatchRequestEditor {
 extension Transaction {
     /// Frees an associate for further offers. Does nothing unless they hold that order.
     ///
-    /// This schedules nothing: as long as any request waits, a ``MatchingPass`` runs every second.
+    /// This schedules no pass: as long as any request waits, a ``MatchingPass`` runs every second.
     package func releaseAssociate(_ user: UserID, from order: OrderID, at now: Instant) async throws {
         guard var found = try await associate(user)?.record, found.order == order else { return }
         found.task = .none
         found.lastOrderAt = now
         put(found, at: MatchingKeys.associate(user))
+        try await wakeAssignments(of: found)
     }
 
     /// Begins a new search for a matched request whose associate has cancelled or has not come.

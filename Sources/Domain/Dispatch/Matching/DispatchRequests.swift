@@ -10,6 +10,15 @@ package struct DispatchRequestView: Sendable {
     package let request: DispatchRequest
     /// False for the requester, even if they are a manager too.
     package let isForManager: Bool
+
+    init(_ request: DispatchRequest, for reader: UserID) {
+        var request = request
+        isForManager = request.requester != reader
+        // Managers get the number with the order. A caller receives no notifications, so they may need it earlier.
+        let mayNeedCall = request.details.isForCaller && (request.isOpen || request.status == .noAssociate)
+        if isForManager, !mayNeedCall { request.details.contactPhone = nil }
+        self.request = request
+    }
 }
 
 /// Makes, reads and cancels requests, for their requesters and the managers of the service's organization.
@@ -25,9 +34,12 @@ package struct DispatchRequests: Sendable {
 
     /// Makes a request and, if an associate is free, its first offer. The response is recorded before that offer.
     ///
+    /// With a `callerName`, the user must manage the service, and the requester is a new id without an account.
+    ///
     /// - Parameter seen: The service's `updatedAt` when the requester read its prices, or nil to accept any.
     /// - Throws: ``DomainError`` (`invalid`, `unknown-service`, `terms-changed`, `outside-zones`, `unknown-promo-code`,
-    ///   `promo-exhausted`, `unpaid-order`, `too-many-open-requests`, `upgrade-not-finished`), or a store error.
+    ///   `promo-exhausted`, `unpaid-order`, `too-many-open-requests`, `service-paused`, `forbidden`,
+    ///   `upgrade-not-finished`), or a store error.
     package func create(
         _ details: RequestDetails,
         service: DispatchServiceID,
@@ -37,17 +49,21 @@ package struct DispatchRequests: Sendable {
         answer: (DispatchRequestView) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try services.requireMatchingLevel()
-        let id = DispatchRequestID(try await services.ids.mint(at: [Home(of: user)])[0])
+        if details.contactPhone != nil || details.callerName != nil { try services.requireBoardLevel() }
+        var details = details
+        details.enteredBy = details.callerName == nil ? nil : user
+        let requester: UserID = details.isForCaller ? try await services.ids.mint() : user
+        let id = DispatchRequestID(try await services.ids.mint(at: [Home(of: requester)])[0])
         // Counted outside the transaction, which would otherwise conflict with all the user's other requests.
         let open = try await services.database.snapshot().allEntries(under: MatchingKeys.openRequests(by: user))
             .collect(limit: MatchingLimits.openRequests)
         let result = try await Requests(services).run(key, .init(.dispatchRequest, id)) { txn in
             guard open.items.count < MatchingLimits.openRequests else { throw DomainError.tooManyOpenRequests }
-            let request = try await newRequest(id, details, service: service, seen: seen, by: user, txn)
+            let request = try await newRequest(id, details, service: service, seen: seen, by: requester, txn)
             var editor = DispatchRequestEditor(new: request, in: txn)
             if request.searchFrom <= editor.now { try editor.beginSearch() }
             try await editor.save(nextPass: .fallback)
-            return answer(DispatchRequestView(request: editor.request, isForManager: false))
+            return answer(DispatchRequestView(editor.request, for: user))
         }
         if !result.isReplay { await matcher.follow(request: id) }
         return result
@@ -66,6 +82,12 @@ package struct DispatchRequests: Sendable {
         guard let service = try await txn.dispatchService(serviceID)?.record,
             try await txn.isOffered(service, under: matcher.policy)
         else { throw DomainError.unknownService }
+        if let manager = details.enteredBy,
+            try await !context.organizers.mayOrganize(manager, for: service.organization, in: txn)
+        {
+            throw DomainError(.forbidden, "forbidden", "Only the service's managers can make a request for a caller.")
+        }
+        if service.details.isPaused { throw DomainError.servicePaused }
         if let seen, seen != service.updatedAt { throw DomainError.termsChanged }
         guard let zone = details.place.flatMap(service.zone(around:)) else { throw DomainError.outsideZones }
         if let event = details.event, try await txn.event(event)?.isHidden != false {
@@ -100,9 +122,9 @@ package struct DispatchRequests: Sendable {
             if let order = editor.request.order {
                 _ = try await OrderEditor.cancelWithRequest(order, by: user, context, in: txn)
             }
-            try await editor.cancel()
+            try await editor.cancel(by: user)
             try await editor.save()
-            return answer(DispatchRequestView(request: editor.request, isForManager: before.isForManager))
+            return answer(DispatchRequestView(editor.request, for: user))
         }
     }
 
@@ -118,7 +140,7 @@ package struct DispatchRequests: Sendable {
     package func open(of user: UserID) async throws -> [DispatchRequest] {
         let snapshot = try await services.database.snapshot()
         let open = snapshot.all(DispatchRequest.openOfUser, under: MatchingKeys.openRequests(by: user))
-        return try await open.collect().reversed().map(\.record)
+        return try await open.collect().reversed().map(\.record).filter { $0.requester == user }
     }
 
     package enum Scope: Sendable {
@@ -142,7 +164,7 @@ package struct DispatchRequests: Sendable {
             places.append(place)
         }
         let requests: [Stored<DispatchRequest>] = try await snapshot.records(at: keys)
-        let items = requests.map { DispatchRequestView(request: $0.record, isForManager: $0.record.requester != user) }
+        let items = requests.map { DispatchRequestView($0.record, for: user) }
         return Page(items: items, places: places, next: entries.next)
     }
 
@@ -166,7 +188,7 @@ package struct DispatchRequests: Sendable {
         if request.requester != user {
             try await services.requireManager(user, of: request.terms.organization, records)
         }
-        return DispatchRequestView(request: request, isForManager: request.requester != user)
+        return DispatchRequestView(request, for: user)
     }
 }
 
@@ -189,6 +211,12 @@ extension DomainError {
         .conflict,
         "too-many-open-requests",
         "A user may have \(MatchingLimits.openRequests) scheduled or searching requests."
+    )
+
+    fileprivate static let servicePaused = DomainError(
+        .conflict,
+        "service-paused",
+        "The service takes no requests at present."
     )
 
     fileprivate static let termsChanged = DomainError(

@@ -24,6 +24,8 @@ package struct DispatchService: Record, Hashable {
         /// An associate needs all of them.
         package var skills: [String]
         package var terms: ServiceTerms
+        /// A paused service takes no new requests. The existing ones go on.
+        package var isPaused = false
 
         package init(name: String, zones: [ServiceZone], skills: [String] = [], terms: ServiceTerms) {
             self.name = name
@@ -58,6 +60,7 @@ package struct DispatchService: Record, Hashable {
         createdAt = try reader.instant(7)
         updatedAt = try reader.instant(8)
         isHidden = try reader.flag(ifPresent: 9) ?? false
+        details.isPaused = try reader.flag(ifPresent: 10) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -70,6 +73,7 @@ package struct DispatchService: Record, Hashable {
         writer.instant(7, createdAt)
         writer.instant(8, updatedAt)
         writer.flag(9, isHidden ? true : nil)
+        writer.flag(10, details.isPaused ? true : nil)
     }
 }
 

@@ -88,6 +88,15 @@ extension RecordView {
         return try await isPublic(service)
     }
 
+    /// Returns whether an order may begin between a request and an associate.
+    func mayServe(_ request: DispatchRequest, _ associate: UserID) async throws -> Bool {
+        // An erasure withdraws offers only after its first commit, and must not meet a new order.
+        // A personal organization has its owner's id.
+        let parties = [associate, request.requester, UserID(request.terms.organization.rawValue)]
+        for party in parties where try await isErased(party) { return false }
+        return try await !isBarred(request.terms, for: request.requester, servedBy: associate)
+    }
+
     /// Returns whether a request or an order must end, because a party is blocked or the service is no longer public.
     func isBarred(_ terms: RequestTerms, for requester: UserID, servedBy associate: UserID? = nil) async throws -> Bool
     {

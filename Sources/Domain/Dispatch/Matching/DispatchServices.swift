@@ -13,7 +13,7 @@ package struct DispatchServices: Sendable {
 
     // MARK: Writing
 
-    /// - Throws: ``DomainError`` (`invalid`, `not-found`, `upgrade-not-finished`), or a store error.
+    /// - Throws: ``DomainError`` (`invalid`, `not-found`, `forbidden`, `upgrade-not-finished`), or a store error.
     package func create(
         _ details: DispatchService.Details,
         in organization: OrganizationID,
@@ -26,6 +26,8 @@ package struct DispatchServices: Sendable {
         let id: DispatchServiceID = try await services.ids.mint()
         return try await Requests(services).run(key, .init(.dispatchService, id)) { txn in
             try await services.requireManager(user, of: organization, txn)
+            // Its card payments would reach the charity's gateway account.
+            if let charity = try await txn.siteCharity(), charity != organization { throw DomainError.servicesOfOneCharity }
             let service = DispatchService(id, of: organization, details, at: try await txn.now())
             try await txn.insert(service)
             return answer(service)
@@ -49,11 +51,33 @@ package struct DispatchServices: Sendable {
             var service = found.record
             change(&service.details)
             try service.details.check()
+            if service.details.isPaused { try services.requireBoardLevel() }
             service.updatedAt = try await txn.now()
             try await txn.save(service, replacing: found.record)
             return service
         }
         return Stored(committed.value, version: committed.timestamp)
+    }
+
+    /// Stops or resumes new requests, whatever the service's version. Repeating it changes nothing.
+    ///
+    /// - Throws: ``DomainError`` (`not-found`, `upgrade-not-finished`), or a store error.
+    package func setPaused(
+        _ isPaused: Bool,
+        _ id: DispatchServiceID,
+        in organization: OrganizationID,
+        by user: UserID
+    ) async throws {
+        _ = try await services.database.transact { txn in
+            try await services.requireManager(user, of: organization, txn)
+            let old = try await Self.find(id, in: organization, txn).record
+            guard old.details.isPaused != isPaused else { return }
+            try services.requireBoardLevel()
+            var service = old
+            service.details.isPaused = isPaused
+            service.updatedAt = try await txn.now()
+            try await txn.save(service, replacing: old)
+        }
     }
 
     // MARK: Reading
@@ -94,7 +118,7 @@ package struct DispatchServices: Sendable {
         let snapshot = try await services.database.snapshot()
         let page = try await snapshot.page(DispatchService.byCell, under: MatchingKeys.cells, PageRequest(limit: 100))
         var seen: Set<DispatchServiceID> = []
-        for service in page.items.map(\.record) where seen.insert(service.id).inserted {
+        for service in page.items.map(\.record) where !service.details.isPaused && seen.insert(service.id).inserted {
             if try await snapshot.isOffered(service, under: matcher.policy) { return true }
         }
         return page.next != nil
@@ -122,7 +146,7 @@ package struct DispatchServices: Sendable {
             let keys = ids[start...].prefix(PageRequest.usualLimit).map(MatchingKeys.service)
             let found: [Stored<DispatchService>] = try await snapshot.records(at: keys)
             for service in found.map(\.record) {
-                guard let zone = service.zone(around: place),
+                guard !service.details.isPaused, let zone = service.zone(around: place),
                     try await snapshot.isOffered(service, under: matcher.policy)
                 else { continue }
                 hasMore = items.count == limit
@@ -177,9 +201,21 @@ package struct NearbyService: Sendable {
     }
 }
 
+extension DomainError {
+    fileprivate static let servicesOfOneCharity = DomainError(
+        .forbidden,
+        "forbidden",
+        "This site belongs to one charity. Only its managers can create services, and only for it."
+    )
+}
+
 extension Services {
     func requireMatchingLevel() throws {
         guard database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
+    }
+
+    func requireBoardLevel() throws {
+        guard database.level >= .dispatchBoard else { throw DomainError.upgradeNotFinished }
     }
 
     /// - Throws: `not-found` unless the user is a manager or an owner.

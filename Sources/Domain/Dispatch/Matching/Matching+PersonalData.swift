@@ -70,7 +70,7 @@ extension MatchingPart {
             "minutes": ExportValue(minutes), "skills": texts(details.skills), "eventId": ExportValue(details.event),
             "recipient": ExportValue(details.recipient), "note": ExportValue(details.note),
             "promoCode": ExportValue(details.promoCode), "orderId": ExportValue(request.order),
-            "createdAt": ExportValue(request.createdAt),
+            "contactPhone": ExportValue(details.contactPhone), "createdAt": ExportValue(request.createdAt),
         ]
     }
 

@@ -5,6 +5,7 @@ internal import KVStore
 ///
 /// - Nobody has two offers or orders. An associate's record and a request's record each name at most one, so it is
 ///   enough that every open offer and every order that holds its associate is the one that they name.
+/// - An associate's record lists exactly the requests that are assigned to them. Those are open, and have no offer.
 /// - Nobody is engaged by an organization that they have refused.
 struct MatchingChecks: VerificationRule {
     private static let rule = "dispatch-matching"
@@ -15,7 +16,7 @@ struct MatchingChecks: VerificationRule {
     mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
         switch item.table {
         case .matchingLists: return try Self.check(refusal: item)
-        case .associates: return try Self.check(associate: item)
+        case .associates: return try Self.check(associate: item) + Self.assignments(of: item.record())
         case .dispatchOffers: return try Self.check(offer: item)
         case .orders: return Self.check(try item.record(Order.self))
         case .dispatchRequests:
@@ -38,6 +39,16 @@ struct MatchingChecks: VerificationRule {
         }
         if request.status == .matched, request.order == nil { report.breach(Self.rule, "\(label) has no order") }
         var expected: [Expectation] = []
+        if let user = request.assignment?.associate {
+            if !request.isOpen || request.openOffer != nil {
+                report.breach(Self.rule, "\(label) is assigned, although it has ended or has an offer")
+            }
+            expected.append(
+                Expectation(Self.rule, MatchingKeys.associate(user), "the assigned associate of \(label)") {
+                    (associate: Associate) in associate.assignments.contains(id)
+                }
+            )
+        }
         if let open = request.openOffer {
             let key = MatchingKeys.offer(open.id, to: open.associate)
             expected.append(
@@ -55,6 +66,15 @@ struct MatchingChecks: VerificationRule {
             )
         }
         return expected
+    }
+
+    private static func assignments(of associate: Associate) -> [Expectation] {
+        let user = associate.user
+        return (associate.assignments + associate.dueAssignments).map { id in
+            Expectation(rule, MatchingKeys.request(id), "assignment \(id) of associate \(user)") {
+                (request: DispatchRequest) in request.assignment?.associate == user
+            }
+        }
     }
 
     // MARK: Offers and orders

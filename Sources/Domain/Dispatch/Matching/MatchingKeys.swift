@@ -14,6 +14,7 @@ enum MatchingKeys {
         case openRequestsOfUser = 5
         /// The organizations that a user has left, and that may not engage them again.
         case refusals = 6
+        case unmatchedRequests = 7
 
         var pattern: TableDeclaration.KeyPattern { .byte(rawValue...rawValue, at: 8) }
     }
@@ -38,6 +39,28 @@ enum MatchingKeys {
     @Sendable static func requests(by user: UserID) -> DomainKey { list(.requestsOfUser, of: user) }
 
     static func openRequests(by user: UserID) -> DomainKey { list(.openRequestsOfUser, of: user) }
+
+    /// The prefix of an organization's scheduled and searching requests, earliest start first.
+    static func openRequests(to organization: OrganizationID) -> DomainKey {
+        list(.unmatchedRequests, of: organization).appending(byte: 1)
+    }
+
+    /// The prefix of an organization's requests that found no associate, latest first.
+    static func unservedRequests(to organization: OrganizationID) -> DomainKey {
+        list(.unmatchedRequests, of: organization).appending(byte: 2)
+    }
+
+    /// Returns a request's key in one of those two lists, or nil if it is in neither.
+    static func unmatched(_ request: DispatchRequest) -> DomainKey? {
+        let organization = request.terms.organization
+        return switch request.status {
+        case .scheduled, .searching:
+            openRequests(to: organization).appending(request.neededAt.milliseconds).appending(request.id)
+        case .noAssociate:
+            unservedRequests(to: organization).appendingNewestFirst(request.searchUntil.milliseconds).appending(request.id)
+        case .matched, .cancelled: nil
+        }
+    }
 
     @Sendable static func refusals(by user: UserID) -> DomainKey { list(.refusals, of: user) }
 

@@ -17,6 +17,14 @@ package enum MatchingLimits {
 
     /// A scheduled request begins its search this long before the work should start.
     package static let searchLead = Duration.seconds(30 * 60)
+    /// The time that an associate has to answer an assignment.
+    static let answerTime = Duration.seconds(10 * 60)...Duration.seconds(86_400)
+    /// How long after the start an accepted assignment waits for an associate who is on another order.
+    static let busyTimeout = Duration.seconds(30 * 60)
+    /// How long after its search an unserved request can be assigned.
+    static let reopeningTime = Duration.seconds(86_400)
+    /// The assignments of one associate. Removing the associate ends them in one commit.
+    static let assignments = 50
     /// Distances within the same multiple of this count as equal.
     static let bandMeters = 250.0
     /// The rating of an associate who has none.

@@ -9,10 +9,11 @@ enum MatchingPart {
         let notifier = Notifier(settings: registry[NotificationSettings.self])
         registry.add(DispatchServices(matcher))
         registry.add(Associates(matcher, context), jobHandlers: [EngagementNotification.handler(notifier)])
+        registry.add(Assignments(context))
         registry.add(DispatchOffers(matcher, context))
         registry.add(
             DispatchRequests(matcher, context),
-            jobHandlers: [DispatchRequest.timerHandler, matcher.handler, MatchingNotification.handler(notifier)]
+            jobHandlers: [DispatchRequest.timerHandler(context), matcher.handler, MatchingNotification.handler(notifier)]
         )
     }
 

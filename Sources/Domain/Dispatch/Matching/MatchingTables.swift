@@ -1,4 +1,5 @@
 package import DomainCore
+internal import KVStore
 
 extension Table {
     static let dispatchServices = Table(0xD4)
@@ -110,9 +111,9 @@ extension DispatchRequest: TableRecord {
             "dispatch-requests",
             key: "request",
             value: .record(Self.self),
-            personalData: .erased("ended, and without place, address, skills, recipient and note")
+            personalData: .erased("ended, and without place, address, skills, recipient, phone number and note")
         ),
-        indexes: [ofOrganization, ofUser, openOfUser, searches],
+        indexes: [ofOrganization, ofUser, openOfUser, unmatched, searches],
         timers: [timer],
         key: { MatchingKeys.request($0.id) }
     )
@@ -143,7 +144,22 @@ extension DispatchRequest: TableRecord {
         key: "user │ 5 │ request",
         value: .record(MatchingEntry.self),
         where: MatchingKeys.List.openRequestsOfUser.pattern,
-        entries: { $0.isOpen ? $0.entries(at: MatchingKeys.openRequests(by: $0.requester).appending($0.id)) : [] },
+        entries: { request in
+            // A caller's request counts against the limit of the manager who entered it.
+            let list = MatchingKeys.openRequests(by: request.details.enteredBy ?? request.requester)
+            return request.isOpen ? request.entries(at: list.appending(request.id)) : []
+        },
+        record: key(listedBy:)
+    )
+
+    static let unmatched = TableIndex<Self>(
+        .matchingLists,
+        "unmatched-dispatch-requests",
+        key: "organization │ 7 │ open or unserved │ time │ request",
+        value: .record(MatchingEntry.self),
+        where: MatchingKeys.List.unmatchedRequests.pattern,
+        backfill: Backfill("unmatched-dispatch-requests", since: .dispatchBoard),
+        entries: { request in MatchingKeys.unmatched(request).map(request.entries(at:)) ?? [] },
         record: key(listedBy:)
     )
 

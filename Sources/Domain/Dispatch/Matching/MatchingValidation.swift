@@ -60,6 +60,11 @@ extension RequestDetails {
         if let minutes { errors.check("/minutes", number: minutes, in: BillPrices.minutes) }
         errors.check(skills: skills)
         if let recipient { errors.check("/recipient", recipient, characters: MatchingLimits.nameCharacters) }
+        if let callerName {
+            errors.check("/callerName", callerName, characters: MatchingLimits.nameCharacters)
+            // Otherwise a manager who is also an associate could turn a code's budget into earnings alone.
+            if promoCode != nil { errors.add("/promoCode", "invalid", "cannot be used for a caller") }
+        }
         if let note { errors.check("/note", note, characters: MatchingLimits.noteCharacters, lines: true) }
         try errors.finish()
     }

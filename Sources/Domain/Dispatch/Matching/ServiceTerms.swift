@@ -87,6 +87,12 @@ package struct RequestTerms: Record, Hashable {
         return limited
     }
 
+    var withoutCancelFee: RequestTerms {
+        var free = self
+        free.rules.cancelFee = 0
+        return free
+    }
+
     package var prices: BillPrices {
         BillPrices(
             currency: rules.currency,

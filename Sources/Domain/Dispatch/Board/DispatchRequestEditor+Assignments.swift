@@ -1,0 +1,159 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import KVStore
+
+/// The life cycle of a ``RequestAssignment``. Each step also writes the associate's record, which wakes their feed.
+extension DispatchRequestEditor {
+    /// Replaces the open offer or assignment, if there is one. The caller has checked the associate.
+    mutating func assign(to user: UserID, by manager: UserID) async throws {
+        if request.status == .noAssociate {
+            try await reopen()
+            assignmentChanges.append(.init(kind: .reopened, associate: user, actor: manager))
+        }
+        if let open = request.openOffer {
+            try await closeOffer(as: .withdrawn)
+            request.asked.removeAll { $0 == open.associate }
+        }
+        try await closeAssignment(as: .revoked, by: manager)
+        request.assignment = RequestAssignment(of: request, to: user, at: now)
+        request.droppedBy = nil
+        try await change(user) { $0.assignments.append(request.id) }
+        assignmentChanges.append(.init(kind: .offered, associate: user, actor: manager))
+    }
+
+    /// The requester was told that nobody would come, so cancelling or being absent must cost them nothing.
+    private mutating func reopen() async throws {
+        try take(.reopen)
+        (request.searchFrom, request.asked, request.missed) = (now, [], [])
+        request.terms = request.terms.withoutCancelFee
+        guard let code = request.billing.promo?.code else { return }
+        _ = try await txn.reservePromo(code, for: request.id.rawValue, under: request.terms, at: request.createdAt)
+    }
+
+    /// Accepts the assignment and saves the request, with its order if that can begin now.
+    mutating func acceptAssignment(by user: UserID, _ context: DispatchContext) async throws {
+        request.assignment?.acceptedAt = now
+        if now < request.searchFrom {
+            let due = request.searchFrom
+            request.assignment?.dueAt = due
+            try await change(user) { _ in }
+        } else if try await isBusy(user) {
+            try await wait(for: user)
+        } else {
+            return try await saveWithOrder(for: user, context)
+        }
+        assignmentChanges.append(.init(kind: .accepted, associate: user, actor: user))
+        try await save()
+    }
+
+    /// Takes the timer's step, and saves the request.
+    mutating func advance(_ assignment: RequestAssignment, _ context: DispatchContext) async throws {
+        let user = assignment.associate
+        if !assignment.isAccepted {
+            try await endAssignment(as: .expired, by: nil)
+        } else if try await !txn.mayServe(request, user) {
+            try await endAssignment(as: .withdrawn, by: nil)
+        } else if try await !isBusy(user) {
+            assignmentChanges.append(.init(kind: .due, associate: user, actor: nil))
+            return try await saveWithOrder(for: user, context)
+        } else if now < waitingDeadline {
+            try await wait(for: user)
+        } else {
+            try await endAssignment(as: .withdrawn, by: nil)
+        }
+        try await save()
+    }
+
+    /// Ends the assignment because its associate cannot or will not come.
+    mutating func dropAssignment(by actor: UserID?) async throws {
+        try await endAssignment(as: request.assignment?.isAccepted == true ? .withdrawn : .declined, by: actor)
+    }
+
+    /// Ends the assignment without an order. A request that is due gets a search of the full length.
+    mutating func endAssignment(as kind: AssignmentChange.Kind, by actor: UserID?) async throws {
+        guard let user = request.assignment?.associate else { return }
+        try await closeAssignment(as: kind, by: actor)
+        if kind != .revoked { request.droppedBy = user }
+        if actor == user, kind != .revoked {
+            request.missed.removeAll { $0 == user }
+            if !request.asked.contains(user) { request.asked.append(user) }
+        }
+        guard request.status == .searching || request.searchFrom <= now else { return }
+        try beginSearch()
+        try await giveUpIfBarred()
+    }
+
+    mutating func closeAssignment(as kind: AssignmentChange.Kind, by actor: UserID?) async throws {
+        guard let user = request.assignment?.associate else { return }
+        request.assignment = nil
+        try await change(user) { $0.removeAssignment(request.id) }
+        assignmentChanges.append(.init(kind: kind, associate: user, actor: actor))
+    }
+
+    // MARK: Becoming an order
+
+    private func isBusy(_ user: UserID) async throws -> Bool { try await txn.associate(user)?.record.order != nil }
+
+    private var waitingDeadline: Instant {
+        max(request.neededAt, request.assignment?.acceptedAt ?? now).advanced(by: MatchingLimits.busyTimeout)
+    }
+
+    /// Waits for the release of a busy associate, which moves the timer forward.
+    private mutating func wait(for user: UserID) async throws {
+        let deadline = waitingDeadline
+        request.assignment?.dueAt = deadline
+        try await change(user) { associate in
+            if !associate.dueAssignments.contains(request.id) { associate.dueAssignments.append(request.id) }
+        }
+    }
+
+    private mutating func saveWithOrder(for user: UserID, _ context: DispatchContext) async throws {
+        if let offer = try await txn.openOffer(to: user) {
+            var other = try await DispatchRequestEditor(offer.request, in: txn)
+            try await other.endOffer(as: .withdrawn)
+            try await other.save()
+        }
+        let order = OrderID(try await context.services.ids.mint(at: [Home(namedBy: request.id)])[0])
+        try take(.begin)
+        try take(.accept)
+        (request.order, request.assignment, request.missed) = (order, nil, [])
+        try await change(user) { associate in
+            associate.removeAssignment(request.id)
+            associate.task = .order(order)
+        }
+        try await save()
+        _ = try await OrderEditor.create(order, from: request, associate: user, context, in: txn)
+    }
+
+    private func change(_ user: UserID, _ edit: (inout Associate) -> Void) async throws {
+        guard var associate = try await txn.associate(user)?.record else {
+            throw TransactionError.unreadable("the associate of request \(request.id) is missing")
+        }
+        edit(&associate)
+        txn.put(associate, at: MatchingKeys.associate(user))
+    }
+}
+
+extension Transaction {
+    /// Moves the timers of the assignments that wait for a released associate to now.
+    func wakeAssignments(of associate: Associate) async throws {
+        for id in associate.dueAssignments {
+            var editor = try await DispatchRequestEditor(id, in: self)
+            let now = editor.now
+            editor.request.assignment?.dueAt = now
+            try await editor.save()
+        }
+    }
+
+    /// Ends an associate's assignments.
+    ///
+    /// - Parameter organization: Nil for those of all organizations.
+    func dropAssignments(of user: UserID, in organization: OrganizationID?, by actor: UserID?) async throws {
+        for id in try await associate(user)?.record.assignments ?? [] {
+            var editor = try await DispatchRequestEditor(id, in: self)
+            guard organization == nil || organization == editor.request.terms.organization else { continue }
+            try await editor.dropAssignment(by: actor)
+            try await editor.save()
+        }
+    }
+}

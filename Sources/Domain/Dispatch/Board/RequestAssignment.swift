@@ -1,0 +1,83 @@
+package import DomainCore
+package import KVStore
+
+extension FeatureLevel {
+    /// Assignments, requests for callers, contact numbers, paused services, and searches that last until the start.
+    package static let dispatchBoard: FeatureLevel = 7
+}
+
+/// A manager's offer of a request to one associate, possibly days ahead.
+///
+///     offered ── accept ──▶ accepted ── due, and the associate is free ──▶ order
+///        │                     │
+///        └─────────────────────┴── declined, expired, withdrawn, revoked ──▶ the automatic search
+///
+/// Unlike a ``DispatchOffer``, it needs neither a shift nor a position, and leaves the associate free for other work.
+/// While it exists, its request makes no automatic offers.
+package struct RequestAssignment: Record, Hashable {
+    package let associate: UserID
+    package let answerBy: Instant
+    package internal(set) var acceptedAt: Instant?
+    /// The due time of the request's timer.
+    var dueAt: Instant
+    package var unknownFields = UnknownFields()
+
+    /// The time to answer ends early enough for the automatic search, if the start allows that.
+    init(of request: DispatchRequest, to associate: UserID, at now: Instant) {
+        self.associate = associate
+        let latest = min(request.searchFrom, now.advanced(by: MatchingLimits.answerTime.upperBound))
+        answerBy = max(latest, now.advanced(by: MatchingLimits.answerTime.lowerBound))
+        dueAt = answerBy
+    }
+
+    package var isAccepted: Bool { acceptedAt != nil }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        associate = try reader.id(1)
+        answerBy = try reader.instant(2)
+        acceptedAt = try reader.instant(ifPresent: 3)
+        dueAt = try reader.instant(4)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.id(1, associate)
+        writer.instant(2, answerBy)
+        writer.instant(3, acceptedAt)
+        writer.instant(4, dueAt)
+    }
+}
+
+/// A change of an assignment that somebody must be notified of.
+struct AssignmentChange: Hashable, Sendable {
+    enum Kind: Hashable, Sendable {
+        case offered
+        /// Only if the order does not begin in the same commit.
+        case accepted
+        case declined
+        case expired
+        /// The associate had accepted, and has withdrawn, has left, is blocked or is still busy.
+        case withdrawn
+        /// A manager took the assignment back, or the request has ended.
+        case revoked
+        /// The timer has created the order.
+        case due
+        /// The request had ended without an associate.
+        case reopened
+    }
+
+    let kind: Kind
+    let associate: UserID
+    /// Nil for a timer or a sweep.
+    let actor: UserID?
+}
+
+extension DispatchRequest {
+    /// The time for which the help was requested.
+    package var neededAt: Instant { details.startsAt ?? createdAt }
+
+    /// Returns whether a manager can offer the request to an associate.
+    package func isAssignable(at now: Instant) -> Bool {
+        guard details.place != nil else { return false }
+        return isOpen || status == .noAssociate && now < searchUntil.advanced(by: MatchingLimits.reopeningTime)
+    }
+}
