@@ -61,12 +61,12 @@ struct DispatchAudit {
     private func check(_ associate: Associate) throws {
         let user = associate.user
         let offers = records.offers { $0.associate == user }
-        let open = offers.filter { $0.status == .open }.map { Associate.Assignment.offer($0.id) }
+        let open = offers.filter { $0.status == .open }.map { Associate.Work.offer($0.id) }
         let held = records.orders.filter { $0.associate == user && $0.releasedAt == nil }.map(\.id)
-        let tasks = open + held.map(Associate.Assignment.order)
+        let tasks = open + held.map(Associate.Work.order)
         try require(tasks.count <= 1, "associate \(user) has \(open.count) offers and \(held.count) orders")
         try require(
-            associate.task == tasks.first ?? Associate.Assignment.none,
+            associate.task == tasks.first ?? Associate.Work.none,
             "associate \(user) is wrongly busy or free"
         )
         try require(associate.isOnline || open.isEmpty, "associate \(user) is offline, and has an offer")
