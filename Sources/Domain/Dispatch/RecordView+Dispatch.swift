@@ -52,6 +52,11 @@ extension DispatchRequestID {
     package var changeRange: KeyRange { MatchingKeys.request(self).range }
 }
 
+extension Associate {
+    /// Returns the range whose change feed reports a user's shift and offers.
+    package static func changeRange(of user: UserID) -> KeyRange { MatchingKeys.associate(user).range }
+}
+
 extension OrderID {
     /// The range whose change feed reports every change of the order.
     package var changeRange: KeyRange { OrderKeys.order(self).range }

@@ -1,3 +1,4 @@
+internal import APIFrame
 internal import APIGiving
 package import APIKit
 package import APIPlatform
@@ -90,7 +91,8 @@ package struct InvoiceRoutes: RouteGroup {
         var amounts = InvoiceDocument.Amounts(total: Amount(bill.money))
         (amounts.baseFee, amounts.time, amounts.surcharge) = (bill.baseFee, bill.time, bill.surcharge)
         (amounts.discount, amounts.tax, amounts.tip) = (bill.discount, bill.tax, bill.tip)
-        let language = try await platform.notifications.inbox.language(of: reader)
+        let preferred = try await platform.notifications.inbox.language(of: reader)
+        let language = PageLanguage.negotiated ?? preferred
         let letterhead = try await platform.letterheads.printable(
             invoice.letterhead ?? Letterhead(nil),
             in: .init(language)

@@ -30,10 +30,7 @@ struct AskPages: PageGroup {
             PageRoute(
                 Self.path + "/services/{service}",
                 for: .users,
-                keeping: [
-                    "place", "minutes", "address", "note", "recipient", "skills", "promoCode", "eventId", "when",
-                    "startsAt",
-                ],
+                keeping: ["place", "minutes", "skills", "promoCode", "eventId", "when", "startsAt"],
                 show: showForm,
                 send: ask
             ),
@@ -47,8 +44,13 @@ struct AskPages: PageGroup {
             + (minutes.map { "&minutes=\($0)" } ?? "")
     }
 
+    /// Returns the URL of the form, filled in from an earlier request.
+    static func url(repeating request: DispatchRequest) -> String {
+        "\(path)/services/\(request.terms.service)?again=\(request.id)"
+    }
+
     private static func minutes(_ form: inout Form) -> Int {
-        form.decimal("minutes", "Duration", BillPrices.minutes, digits: 0, unit: "min") ?? usualMinutes
+        form.decimal("minutes", tr("Duration"), BillPrices.minutes, digits: 0, unit: "min") ?? usualMinutes
     }
 
     // MARK: Services
@@ -138,13 +140,16 @@ struct AskPages: PageGroup {
     @Sendable private func showForm(_ call: PageCall) async throws -> PageReply {
         let service = try await platform.dispatchServices.publicService(call.id("service")).record
         var form = call.form
+        if let id = call.query["again"].flatMap({ DispatchRequestID($0) }) {
+            Self.suggest(try await platform.dispatchRequests.request(id, for: call.user()).request.details, in: &form)
+        }
         var unchecked = form
         let minutes = Self.minutes(&unchecked)
-        guard let place = unchecked.place("place", "Where") else { return .redirect(Self.path) }
+        guard let place = unchecked.place("place", tr("Where")) else { return .redirect(Self.path) }
         let back = Self.url(at: place, minutes: minutes)
         guard let zone = service.zone(around: place) else {
-            let lead = "“\(service.details.name)” is not offered at \(place)."
-            return ResultView(.off, "Not offered at this location", lead, [.init(back, "See the services there")])
+            let lead = tr("“\(service.details.name)” is not offered at \(place).")
+            return ResultView(.off, tr("Not offered at this location"), lead, [.init(back, tr("See the services there"))])
                 .page()
         }
         form.suggest("now", for: "when")
@@ -152,12 +157,12 @@ struct AskPages: PageGroup {
         let estimate = offered.prices.bill(minutes: minutes)
         let terms = offered.limitingFee(to: estimate).rules
         let extras = [
-            LabelledField("promoCode", "Promo code", in: form),
-            LabelledField("recipient", "Who needs the help, if not you?", in: form),
+            LabelledField("promoCode", tr("Promo code"), in: form),
+            LabelledField("recipient", tr("Who needs the help, if not you?"), in: form),
             LabelledField(
                 "skills",
-                "Skills that the helper must have",
-                hint: "Separate them with commas. Fewer helpers may qualify.",
+                tr("Skills that the helper must have"),
+                hint: tr("Separate them with commas. Fewer helpers may qualify."),
                 in: form
             ),
         ]
@@ -169,8 +174,8 @@ struct AskPages: PageGroup {
             zone: zone.name,
             address: LabelledField(
                 "address",
-                "Address (optional)",
-                hint: "Street, floor, the name on the bell",
+                tr("Address (optional)"),
+                hint: tr("Street, floor, the name on the bell"),
                 in: form
             ),
             extras: extras,
@@ -178,11 +183,22 @@ struct AskPages: PageGroup {
                 KeyedOption("\($0.id)", $0.details.name, chosen: form.text("eventId"))
             },
             areExtrasOpen: form.text("eventId") != nil || extras.contains { !$0.value.isEmpty },
-            estimate: FactList(estimate, minutes: minutes, terms, total: "About"),
+            estimate: FactList(estimate, minutes: minutes, terms, total: tr("About")),
             cancellation: DispatchText.cancellation(terms),
             seen: service.updatedAt.description
         )
         return .page("helpers-ask", view, title: service.details.name, form: form)
+    }
+
+    private static func suggest(_ details: RequestDetails, in form: inout Form) {
+        form.suggest(details.place?.description, for: "place")
+        form.suggest(details.minutes?.description, for: "minutes")
+        form.suggest(details.address, for: "address")
+        form.suggest(details.note, for: "note")
+        form.suggest(details.recipient, for: "recipient")
+        form.suggest(details.skills.joined(separator: ", "), for: "skills")
+        form.suggest(details.promoCode, for: "promoCode")
+        form.suggest(details.event?.description, for: "eventId")
     }
 
     /// Returns the open events that a user organizes, newest first.
@@ -198,7 +214,7 @@ struct AskPages: PageGroup {
     @Sendable private func ask(_ call: PageCall) async throws -> PageReply {
         let (service, user): (DispatchServiceID, UserID) = (try call.id("service"), try call.user())
         guard let details = try call.read({ details(&$0) }) else { return .redirect(Self.path) }
-        let seen = try call.read { $0.optional("seen", "Prices", .time) }
+        let seen = try call.read { $0.optional("seen", tr("Prices"), .time) }
         do {
             return try await call.submit(.createDispatchRequest) { key in
                 try await creation.create(.init(service: service, details: details, seen: seen), by: user, once: key)
@@ -208,42 +224,42 @@ struct AskPages: PageGroup {
         } catch let error as DomainError where error.matches(.unknownPromoCode) {
             throw call.form.rejecting(
                 "promoCode",
-                "Promo code",
-                "This code is unknown, or is not currently valid for this service."
+                tr("Promo code"),
+                tr("This code is unknown, or is not currently valid for this service.")
             )
         } catch let error as DomainError where error.code == "promo-exhausted" {
             throw call.form.rejecting(
                 "promoCode",
-                "Promo code",
-                "This code is used up. Remove it to continue.",
+                tr("Promo code"),
+                tr("This code is used up. Remove it to continue."),
                 status: 409
             )
         } catch let error as DomainError where error.matches(.termsChanged) {
-            throw call.form.rejecting("The service has changed. Please check the price and try again")
+            throw call.form.rejecting(tr("The service has changed. Please check the price and try again"))
         } catch let error as DomainError where error.matches(.unpaidOrder) {
-            let lead = "An earlier order is not paid yet. Please pay it, then come back and send this form again."
-            let links = [ResultView.Link(MenuEntry.orders.path, "See your orders")]
-            return ResultView(.off, "There is a bill to pay first", lead, links).page(status: .conflict)
+            let lead = tr("An earlier order is not paid yet. Please pay it, then come back and send this form again.")
+            let links = [ResultView.Link(MenuEntry.orders.path, tr("See your orders"))]
+            return ResultView(.off, tr("There is a bill to pay first"), lead, links).page(status: .conflict)
         }
     }
 
     private func details(_ form: inout Form) -> RequestDetails? {
-        guard let place = form.place("place", "Where") else { return nil }
+        guard let place = form.place("place", tr("Where")) else { return nil }
         var details = RequestDetails(place: place)
         details.minutes = Self.minutes(&form)
-        details.address = form.optional("address", "Address", .text(MatchingLimits.addressCharacters))
-        details.note = form.optional("note", "Note", PastedTextRule(MatchingLimits.noteCharacters))
-        details.recipient = form.optional("recipient", "Who needs the help", .text(MatchingLimits.nameCharacters))
-        details.skills = form.skills("skills", "Skills")
-        details.promoCode = form.optional("promoCode", "Promo code", MatchingRules.promoCode)
-        details.event = form.optional("eventId", "Event", IdentifierRule<EventID>())
+        details.address = form.optional("address", tr("Address"), .text(MatchingLimits.addressCharacters))
+        details.note = form.optional("note", tr("Note"), PastedTextRule(MatchingLimits.noteCharacters))
+        details.recipient = form.optional("recipient", tr("Who needs the help"), .text(MatchingLimits.nameCharacters))
+        details.skills = form.skills("skills", tr("Skills"))
+        details.promoCode = form.optional("promoCode", tr("Promo code"), MatchingRules.promoCode)
+        details.event = form.optional("eventId", tr("Event"), IdentifierRule<EventID>())
         guard form.text("when") == "later" else { return details }
-        if form.text("startsAt") == nil { form.refuse("startsAt", "Start", "Please choose a day and a time.") }
-        details.startsAt = form.time("startsAt", "Start", in: form.timeZone("timeZone"))
+        if form.text("startsAt") == nil { form.refuse("startsAt", tr("Start"), tr("Please choose a day and a time.")) }
+        details.startsAt = form.time("startsAt", tr("Start"), in: form.timeZone("timeZone"))
         if let ahead = details.startsAt?.duration(since: platform.services.now),
             ahead < .seconds(-60) || ahead > .seconds(MatchingLimits.daysAhead * 86_400)
         {
-            form.refuse("startsAt", "Start", "Please choose a time between now and a year from now.")
+            form.refuse("startsAt", tr("Start"), tr("Please choose a time between now and a year from now."))
         }
         return details
     }

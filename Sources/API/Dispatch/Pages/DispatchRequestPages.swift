@@ -15,6 +15,11 @@ struct DispatchRequestPages: DispatchPageGroup {
             PageRoute("/helpers/requests/{request}/feed", for: .users, show: follow),
             PageRoute("/helpers/requests/{request}/cancel", for: .users, show: showCancellation, send: cancel),
         ]
+        .map { $0.sharedWithManagers(of: organization) }
+    }
+
+    @Sendable private func organization(_ call: PageCall) async throws -> OrganizationID? {
+        try await database.snapshot().dispatchRequest(call.id("request"))?.record.terms.organization
     }
 
     private func find(_ call: PageCall) async throws -> DispatchRequestView {
@@ -42,10 +47,10 @@ struct DispatchRequestPages: DispatchPageGroup {
         let (headline, lead) = Self.texts(of: request, isForManager: found.isForManager)
         var facts = FactList()
         if found.isForManager {
-            facts.add("Requested by", try await database.snapshot().disclose(.acting(request.requester)).name)
+            facts.add(tr("Requested by"), try await database.snapshot().disclose(.acting(request.requester)).name)
         }
-        facts.add("Requested", at: request.createdAt, now: now)
-        if request.status == .searching { facts.add("Searching until", at: request.searchUntil, now: now) }
+        facts.add(tr("Requested"), at: request.createdAt, now: now)
+        if request.status == .searching { facts.add(tr("Searching until"), at: request.searchUntil, now: now) }
         facts.add(request.details, now: now)
         let back =
             found.isForManager
@@ -54,7 +59,7 @@ struct DispatchRequestPages: DispatchPageGroup {
                 "All requests",
                 isQuiet: true
             )
-            : ResultView.Link(MenuEntry.orders.path, "Your orders", isQuiet: true)
+            : ResultView.Link(MenuEntry.orders.path, tr("Your orders"), isQuiet: true)
         let view = View(
             name: request.terms.serviceName,
             headline: headline,
@@ -63,7 +68,7 @@ struct DispatchRequestPages: DispatchPageGroup {
             cancel: isOpen ? request.id.page + "/cancel" : nil,
             links: (isOpen || found.isForManager ? [] : Self.repetitions(of: request)) + [back],
             facts: facts,
-            estimate: FactList(request.estimate, minutes: request.details.minutes, request.terms.rules, total: "About"),
+            estimate: FactList(request.estimate, minutes: request.details.minutes, request.terms.rules, total: tr("About")),
             withoutScript: request.status == .searching ? ScriptlessReload(address: request.id.page, seconds: 5) : nil
         )
         let feed = isOpen ? RecordWatch.url(of: request.id.page, in: request.status.name) : nil
@@ -72,49 +77,41 @@ struct DispatchRequestPages: DispatchPageGroup {
 
     private static func texts(of request: DispatchRequest, isForManager: Bool) -> (String, String) {
         let seconds = request.terms.rules.offerSeconds
-        let free = isForManager ? "Nothing is paid." : "You pay nothing."
+        let free = isForManager ? "Nothing is paid." : tr("You pay nothing.")
         return switch request.status {
-        case .scheduled: ("The request is booked", "We start asking helpers 30 minutes before the start.")
+        case .scheduled: (tr("The request is booked"), tr("We start asking helpers 30 minutes before the start."))
         case .searching, .matched:
             (
-                "We are asking helpers nearby",
-                "We ask one at a time, nearest first. Each has \(seconds) seconds to answer."
+                tr("We are asking helpers nearby"),
+                tr("We ask one at a time, nearest first. Each has \(seconds) seconds to answer.")
             )
         case .noAssociate:
             (
-                "No helper is available right now",
-                request.offers == 0
-                    ? "No helper was available within "
-                        + "\(DispatchText.distance(Double(request.terms.rules.searchMeters))). \(free)"
-                    : "We asked \(CountText.of(Int64(request.askedCount), "helper")). \(free)"
+                tr("No helper is available right now"),
+                failure(of: request) + " " + free
             )
-        case .cancelled: ("The request is cancelled", free)
+        case .cancelled: (tr("The request is cancelled"), free)
         }
     }
 
+    private static func failure(of request: DispatchRequest) -> String {
+        guard request.offers == 0 else {
+            return tr(request.askedCount, "We asked one helper.", "We asked {n} helpers.")
+        }
+        return tr("No helper was available within \(DispatchText.distance(Double(request.terms.rules.searchMeters))).")
+    }
+
     private static func progress(of request: DispatchRequest) -> String {
-        let asked =
-            request.offers == 0
-            ? "" : " \(CountText.capital(CountText.of(Int64(request.askedCount), "helper"))) asked so far."
-        return (request.openOffer == nil ? "Waiting for a helper to become available." : "A helper is being asked now.")
-            + asked
+        let step = request.openOffer == nil ? tr("Waiting for a helper to become available.") : tr("A helper is being asked now.")
+        guard request.offers > 0 else { return step }
+        return step + " " + tr(request.askedCount, "One helper asked so far.", "{n} helpers asked so far.")
     }
 
     /// Returns links to the form, filled in as it was.
     private static func repetitions(of request: DispatchRequest) -> [ResultView.Link] {
-        let details = request.details
-        guard let place = details.place else { return [] }
-        let fields: [(String, String?)] = [
-            ("address", details.address), ("note", details.note), ("recipient", details.recipient),
-            ("skills", details.skills.isEmpty ? nil : details.skills.joined(separator: ", ")),
-            ("promoCode", details.promoCode), ("eventId", details.event?.description),
-        ]
-        // A text that would make the URL too long for a server or a proxy is left out.
-        let query = fields.compactMap { name, value in value.map { "&\(name)=\(URLText.encoded($0))" } }
-        let url =
-            AskPages.url(request.terms.service, at: place, minutes: details.minutes)
-            + query.filter { $0.utf8.count <= 1_500 }.joined()
-        return [.init(url, "Ask again"), .init(url + "&when=later", "Choose another time", isQuiet: true)]
+        guard request.details.place != nil else { return [] }
+        let url = AskPages.url(repeating: request)
+        return [.init(url, tr("Ask again")), .init(url + "&when=later", tr("Choose another time"), isQuiet: true)]
     }
 
     @Sendable private func follow(_ call: PageCall) async throws -> PageReply {
@@ -152,7 +149,7 @@ struct DispatchRequestPages: DispatchPageGroup {
             back: request.id.page,
             fee: try await fee(of: found).map(MoneyText.exact)
         )
-        return .page("helpers-cancel", view, title: "Cancel the request")
+        return .page("helpers-cancel", view, title: tr("Cancel the request"))
     }
 
     @Sendable private func cancel(_ call: PageCall) async throws -> PageReply {
@@ -160,7 +157,7 @@ struct DispatchRequestPages: DispatchPageGroup {
         let request = found.request
         // A fee may have become due since the page was shown.
         if !call.form.isTicked("fee"), try await fee(of: found) != nil {
-            throw call.form.rejecting("Cancelling is no longer free. Nothing was cancelled")
+            throw call.form.rejecting(tr("Cancelling is no longer free. Nothing was cancelled"))
         }
         do {
             return try await call.submit(Endpoint.cancelDispatchRequest.with(request.id)) { key in
@@ -174,9 +171,9 @@ struct DispatchRequestPages: DispatchPageGroup {
                 request.id.page
             }
         } catch let error as DomainError where error.matches(.illegalTransition) {
-            let lead = "The work has started, or the request has ended. Nothing was changed."
-            let links = [ResultView.Link(request.id.page, "See the current status")]
-            return ResultView(.off, "It is too late to cancel", lead, links).page(status: .conflict)
+            let lead = tr("The work has started, or the request has ended. Nothing was changed.")
+            let links = [ResultView.Link(request.id.page, tr("See the current status"))]
+            return ResultView(.off, tr("It is too late to cancel"), lead, links).page(status: .conflict)
         }
     }
 }
@@ -187,11 +184,11 @@ extension DispatchRow {
         time = Moment(request.details.startsAt ?? request.createdAt, now: now)
         let (text, tone) =
             switch request.status {
-            case .scheduled: ("Booked", "wait")
-            case .searching: ("Searching", "wait")
-            case .matched: ("Helper found", "good")
-            case .noAssociate: ("No helper was available", "warn")
-            case .cancelled: ("Cancelled", "")
+            case .scheduled: (tr("Booked"), "wait")
+            case .searching: (tr("Searching"), "wait")
+            case .matched: (tr("Helper found"), "good")
+            case .noAssociate: (tr("No helper was available"), "warn")
+            case .cancelled: (tr("Cancelled"), "")
             }
         (state, self.tone) = (text, tone)
     }

@@ -12,7 +12,7 @@ enum DispatchText {
     }
 
     static func duration(seconds: Int) -> String {
-        seconds >= 60 && seconds % 60 == 0 ? duration(minutes: seconds / 60) : "\(seconds) seconds"
+        seconds >= 60 && seconds % 60 == 0 ? duration(minutes: seconds / 60) : tr(seconds, "a second", "{n} seconds")
     }
 
     /// For example `400 m`, `1.3 km` or `25 km`.
@@ -20,7 +20,7 @@ enum DispatchText {
         if meters < 995 { return "\(Int((meters / 10).rounded()) * 10) m" }
         let tenths = Int((meters / 100).rounded())
         guard tenths < 100, tenths % 10 != 0 else { return MoneyText.grouped(UInt64((tenths + 5) / 10)) + " km" }
-        return "\(tenths / 10).\(tenths % 10) km"
+        return decimal(tenths, digits: 1) + " km"
     }
 
     /// Formats a number of hundredths or thousandths without trailing zeros: `8.1`.
@@ -28,13 +28,13 @@ enum DispatchText {
         let unit = (0..<digits).reduce(1) { unit, _ in unit * 10 }
         var fraction = String(unit + value % unit).dropFirst()
         while fraction.last == "0" { fraction.removeLast() }
-        return "\(value / unit)" + (fraction.isEmpty ? "" : ".\(fraction)")
+        return "\(value / unit)" + (fraction.isEmpty ? "" : MoneyText.decimalSeparator + fraction)
     }
 
     static func percent(basisPoints: Int) -> String { decimal(basisPoints, digits: 2) + "\u{A0}%" }
 
     static func rating(_ mean: Double?) -> String {
-        mean.map { decimal(Int(($0 * 10).rounded()), digits: 1) + " of 5" } ?? "Not rated yet"
+        mean.map { tr("\(decimal(Int(($0 * 10).rounded()), digits: 1)) of 5") } ?? "Not rated yet"
     }
 
     /// For example `$5 and $24 an hour`.
@@ -49,10 +49,11 @@ enum DispatchText {
     /// Returns when cancelling costs money, or nil if it never does.
     static func cancellation(_ terms: ServiceTerms) -> String? {
         guard terms.cancelFee > 0 else { return nil }
-        let fee =
-            MoneyText.short(Money(terms.cancelFee, terms.currency)) + (terms.taxBasisPoints > 0 ? " plus tax" : "")
-        return "Cancelling is free until \(duration(seconds: terms.freeCancelSeconds)) after a helper has accepted, "
-            + "and if the helper is late. Otherwise, and once the helper has arrived, it costs \(fee)."
+        let net = MoneyText.short(Money(terms.cancelFee, terms.currency))
+        let fee = terms.taxBasisPoints > 0 ? tr("\(net) plus tax") : net
+        let grace = duration(seconds: terms.freeCancelSeconds)
+        return tr("Cancelling is free until \(grace) after a helper has accepted, and if the helper is late.")
+            + " " + tr("Otherwise, and once the helper has arrived, it costs \(fee).")
     }
 }
 
@@ -90,33 +91,33 @@ extension FactList {
     /// - Parameters:
     ///   - base: The label of the base fee, which is also where a bill has a cancellation fee.
     ///   - minutes: The billed or expected duration.
-    init(_ bill: OrderBill, base: String = "Base fee", minutes: Int?, _ terms: ServiceTerms, total: String) {
+    init(_ bill: OrderBill, base: String = tr("Base fee"), minutes: Int?, _ terms: ServiceTerms, total: String) {
         self.init()
         let money = { Money($0, bill.currency) }
         let billed = min(max(minutes ?? 0, terms.minimumMinutes), terms.maximumMinutes)
         let rate = MoneyText.short(money(terms.minuteFee * 60))
         add(base, money(bill.baseFee))
-        add("\(DispatchText.duration(minutes: billed)) at \(rate) an hour", money(bill.time))
+        add(tr("\(DispatchText.duration(minutes: billed)) at \(rate) an hour"), money(bill.time))
         addAdjustments(of: bill, taxBasisPoints: terms.taxBasisPoints)
         add(total, bill.money, isSum: true)
     }
 
     mutating func addAdjustments(of bill: OrderBill, taxBasisPoints: Int) {
         let money = { Money($0, bill.currency) }
-        add("Area surcharge", money(bill.surcharge))
-        add("Promo code", money(-bill.discount))
-        add("Tax, " + DispatchText.percent(basisPoints: taxBasisPoints), money(bill.tax))
-        add("Tip", money(bill.tip))
+        add(tr("Area surcharge"), money(bill.surcharge))
+        add(tr("Promo code"), money(-bill.discount))
+        add(tr("Tax, \(DispatchText.percent(basisPoints: taxBasisPoints))"), money(bill.tax))
+        add(tr("Tip"), money(bill.tip))
     }
 
     mutating func add(_ details: RequestDetails, now: Instant) {
-        add("Address", details.address)
-        add("Location", details.place?.description)
-        add("Starts", at: details.startsAt, now: now)
-        add("Estimated duration", details.minutes.map(DispatchText.duration(minutes:)))
-        add("For", details.recipient)
-        add("Skills", details.skills.isEmpty ? nil : details.skills.joined(separator: ", "))
-        add("Note", details.note)
+        add(tr("Address"), details.address)
+        add(tr("Location"), details.place?.description)
+        add(tr("Starts"), at: details.startsAt, now: now)
+        add(tr("Estimated duration"), details.minutes.map(DispatchText.duration(minutes:)))
+        add(tr("For"), details.recipient)
+        add(tr("Skills"), details.skills.isEmpty ? nil : details.skills.joined(separator: ", "))
+        add(tr("Note"), details.note)
     }
 }
 

@@ -9,21 +9,21 @@ extension Form {
     mutating func fee(_ name: String, _ label: String, in currency: Currency) -> Int64? {
         guard let amount = amount(name, label, in: currency, allowingZero: true) else { return nil }
         guard BillPrices.fees.contains(amount) else {
-            refuse(name, label, "Please enter at most \(MoneyText.short(Money(BillPrices.fees.upperBound, currency))).")
+            refuse(name, label, tr("Please enter at most \(MoneyText.short(Money(BillPrices.fees.upperBound, currency)))."))
             return nil
         }
         return amount
     }
 
     mutating func requiredAmount(_ name: String, _ label: String, in currency: Currency) -> Int64 {
-        if text(name) == nil { refuse(name, label, "Please fill this in.") }
+        if text(name) == nil { refuse(name, label, tr("Please fill this in.")) }
         return amount(name, label, in: currency) ?? 1
     }
 
     /// Reads a currency code in either case.
     mutating func currency(_ name: String) -> Currency {
         if let code = text(name) { put(code.uppercased(), for: name) }
-        return required(name, "Currency", .currency)
+        return required(name, tr("Currency"), .currency)
     }
 
     /// Reads a decimal number with a point or a comma and an optional unit, such as `8,1 %`.
@@ -45,7 +45,8 @@ extension Form {
             DispatchText.decimal(range.lowerBound, digits: digits),
             DispatchText.decimal(range.upperBound, digits: digits)
         )
-        refuse(name, label, "Please enter a \(digits == 0 ? "whole " : "")number from \(least) to \(most).")
+        let advice = digits == 0 ? tr("Please enter a whole number from \(least) to \(most).") : tr("Please enter a number from \(least) to \(most).")
+        refuse(name, label, advice)
         return nil
     }
 
@@ -61,7 +62,7 @@ extension Form {
             refuse(
                 name,
                 label,
-                "Please enter at most \(count) skills of up to \(length) characters, separated by commas."
+                tr("Please enter at most \(count) skills of up to \(length) characters, separated by commas.")
             )
         }
         return words
@@ -71,7 +72,7 @@ extension Form {
     mutating func timeZone(_ name: String) -> String {
         guard let zone = text(name) else { return "UTC" }
         if let name = LocalTime.zoneName(zone) { return name }
-        refuse(name, "Time zone", "Please enter a name such as Europe/Berlin.")
+        refuse(name, tr("Time zone"), tr("Please enter a name such as Europe/Berlin."))
         return "UTC"
     }
 
@@ -91,8 +92,8 @@ extension PageCall {
         do {
             return .redirect(try await next(runIdempotent { try await operation(key) }))
         } catch TransactionError.unknown {
-            let lead = "Check again in a moment. It will not be done twice."
-            return ConfirmingView("We are confirming this", lead, self).reply
+            let lead = tr("Check again in a moment. It will not be done twice.")
+            return ConfirmingView(tr("We are confirming this"), lead, self).reply
         }
     }
 }

@@ -22,7 +22,9 @@ struct InvoicePages: PageGroup {
     var routes: [PageRoute] {
         [
             PageRoute(DispatchDesk.List.invoices.pattern, for: .users, show: showAll),
-            PageRoute("/invoices/{invoice}", for: .users, show: show),
+            PageRoute("/invoices/{invoice}", for: .users, show: show).sharedWithManagers { call in
+ try await platform.invoices.seller(of: call.id("invoice"))
+},
             document("/invoices/{invoice}/print", .invoice),
             document("/invoices/{invoice}/invoice.pdf", .invoicePDF),
         ]
@@ -49,18 +51,17 @@ struct InvoicePages: PageGroup {
         let invoice = try await platform.invoices.invoice(call.id("invoice"), for: call.actor()).invoice
         let money = { Money($0, invoice.bill.currency) }
         var facts = FactList()
-        facts.add("From", invoice.sellerName)
-        facts.add("To", invoice.buyerName)
-        facts.add("For", invoice.serviceName)
-        facts.add("Issued", at: invoice.issuedAt, now: platform.services.now)
-        facts.add("Corrects invoice", invoice.correction?.number.description)
-        let method = invoice.gatewayMethod?.title ?? CountText.capital(invoice.paidBy.name)
-        facts.add("Paid by", invoice.paidBy == .nothing ? nil : method)
+        facts.add(tr("From"), invoice.sellerName)
+        facts.add(tr("To"), invoice.buyerName)
+        facts.add(tr("Service"), invoice.serviceName)
+        facts.add(tr("Issued"), at: invoice.issuedAt, now: platform.services.now)
+        facts.add(tr("Corrects invoice"), invoice.correction?.number.description)
+        facts.add(tr("Paid by"), invoice.paymentMethod)
         var bill = FactList()
-        bill.add(invoice.minutes == nil ? "Cancellation fee" : "Base fee", money(invoice.bill.baseFee))
-        bill.add("Time, " + DispatchText.duration(minutes: invoice.minutes ?? 0), money(invoice.bill.time))
+        bill.add(invoice.minutes == nil ? tr("Cancellation fee") : tr("Base fee"), money(invoice.bill.baseFee))
+        bill.add(tr("Time, \(DispatchText.duration(minutes: invoice.minutes ?? 0))"), money(invoice.bill.time))
         bill.addAdjustments(of: invoice.bill, taxBasisPoints: invoice.taxBasisPoints)
-        bill.add(invoice.correction == nil ? "Paid" : "Refunded", invoice.bill.money, isSum: true)
+        bill.add(invoice.correction == nil ? tr("Paid") : tr("Refunded"), invoice.bill.money, isSum: true)
         let view = View(
             heading: invoice.heading,
             path: invoice.page,
@@ -94,8 +95,17 @@ struct InvoicePages: PageGroup {
 }
 
 extension Invoice {
-    fileprivate var heading: String { (correction == nil ? "Invoice " : "Credit note ") + number.description }
+    fileprivate var heading: String { correction == nil ? tr("Invoice \(number.description)") : tr("Credit note \(number.description)") }
     fileprivate var page: String { "/invoices/\(id)" }
+
+    fileprivate var paymentMethod: String? {
+        switch paidBy {
+        case .wallet: tr("Wallet")
+        case .card: gatewayMethod?.title ?? tr("Card")
+        case .cash: tr("Cash")
+        case .nothing: nil
+        }
+    }
 }
 
 extension DispatchRow {

@@ -6,6 +6,11 @@ internal import KVStore
 /// The lists of a user's own orders and requests, and of an organization's.
 struct OrderListPages: DispatchPageGroup {
     private static let pageSize = 50
+    /// The filters' texts, by the value of `?list=`.
+    private static let titles = [
+        "ongoing": trKey("Ongoing"), "completed": trKey("Completed"), "cancelled": trKey("Cancelled"),
+        "archived": trKey("Archived"), "requests": trKey("Requests"),
+    ]
 
     let platform: Platform
 
@@ -19,9 +24,9 @@ struct OrderListPages: DispatchPageGroup {
 
     private static func filters(_ path: String, adding more: [String] = [], current: String?) -> [MenuLink] {
         let names = OrderList.allCases.map(\.name) + more
-        return [MenuLink(address: path, text: "Recent", isCurrent: !names.contains(current ?? ""))]
+        return [MenuLink(address: path, text: tr("Recent"), isCurrent: !names.contains(current ?? ""))]
             + names.map {
-                MenuLink(address: "\(path)?list=\($0)", text: CountText.capital($0), isCurrent: $0 == current)
+                MenuLink(address: "\(path)?list=\($0)", text: tr(key: titles[$0] ?? $0), isCurrent: $0 == current)
             }
     }
 
@@ -42,7 +47,7 @@ struct OrderListPages: DispatchPageGroup {
             let page = try await platform.dispatchRequests.list(.own, for: actor.user, call.page(limit: Self.pageSize))
             view.rows = page.items.map { DispatchRow($0.request, by: nil, now: now) }
             view.more = call.next(page, keeping: path + "?list=requests")
-            return .page("orders", view, title: "Your requests")
+            return .page("orders", view, title: tr("Your requests"))
         }
         // A request that waits has no order yet, but people look for it here.
         if call.query["cursor"] == nil, list == nil || list == .ongoing {
@@ -52,7 +57,7 @@ struct OrderListPages: DispatchPageGroup {
         let page = try await platform.orders.list(list, of: actor, call.page(limit: Self.pageSize))
         view.rows += page.items.map { DispatchRow($0, now: now) }
         view.more = call.next(page, keeping: "\(path)?list=\(list?.name ?? "recent")")
-        return .page("orders", view, title: "Your orders")
+        return .page("orders", view, title: tr("Your orders"))
     }
 
     @Sendable private func showOrders(_ call: PageCall) async throws -> PageReply {

@@ -1,3 +1,4 @@
+internal import APIFrame
 internal import DomainPositions
 internal import Glibc
 
@@ -20,8 +21,15 @@ struct OrderMap: Sendable {
 
     /// The distance between rings, in the units of the picture.
     private static let ringStep = 60
-    private static let directions = [
-        "north", "north-east", "east", "south-east", "south", "south-west", "west", "north-west",
+    private static let directions: [(heading: String, side: String)] = [
+        (trKey("to the north"), trKey("north of the location")),
+        (trKey("to the north-east"), trKey("north-east of the location")),
+        (trKey("to the east"), trKey("east of the location")),
+        (trKey("to the south-east"), trKey("south-east of the location")),
+        (trKey("to the south"), trKey("south of the location")),
+        (trKey("to the south-west"), trKey("south-west of the location")),
+        (trKey("to the west"), trKey("west of the location")),
+        (trKey("to the north-west"), trKey("north-west of the location")),
     ]
 
     let summary: String
@@ -52,19 +60,23 @@ struct OrderMap: Sendable {
             )
         }
         summary =
-            (["Map centred on the location"] + shown.map { "\($0.0): \(Self.offset(of: $0.1, from: place))" })
+            ([tr("Map centred on the location")] + shown.map { "\($0.0): \(Self.offset(of: $0.1, from: place))" })
             .joined(separator: ". ")
     }
 
-    /// For example `400 m north-east of the place`.
+    /// For example `400 m north-east of the location`.
     static func offset(of point: GeoPoint, from place: GeoPoint) -> String {
         let meters = place.distanceMeters(to: point)
-        return meters < 25
-            ? "at the location"
-            : "\(DispatchText.distance(meters)) \(direction(from: place, to: point)) of the location"
+        guard meters >= 25 else { return tr("at the location") }
+        return DispatchText.distance(meters) + " " + tr(key: compassPoint(from: place, to: point).side)
     }
 
+    /// For example `to the north-east`.
     static func direction(from start: GeoPoint, to end: GeoPoint) -> String {
+        tr(key: compassPoint(from: start, to: end).heading)
+    }
+
+    private static func compassPoint(from start: GeoPoint, to end: GeoPoint) -> (heading: String, side: String) {
         directions[(Int((bearing(from: start, to: end) / (.pi / 4)).rounded()) + 8) % 8]
     }
 

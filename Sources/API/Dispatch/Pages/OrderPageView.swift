@@ -40,6 +40,12 @@ struct OrderPageView: Sendable {
         let deny: String?
     }
 
+    /// The invoice and the credit notes, for the partial `order-documents`.
+    struct Documents: Sendable {
+        var rows: [DispatchRow]
+        var hasPendingRefund = false
+    }
+
     struct RatingForm: Sendable {
         let name: String
         let scores: [KeyedOption]
@@ -84,12 +90,11 @@ struct OrderPageView: Sendable {
     var correction: FoldedForm?
     var reassignment: ReassignmentForm?
     var earnings: FactList?
-    var documents: [DispatchRow] = []
+    var documents: Documents?
     var rating: RatingForm?
     var remarks: [Remark] = []
     /// The tag by which a post in a social network becomes feedback.
     var tag: String?
-    var isLive = false
     var awaitsOffers = false
     var withoutScript: ScriptlessReload?
 
@@ -106,12 +111,11 @@ struct OrderPageView: Sendable {
         bill = order.status == .cancelled ? nil : Self.bill(of: order)
         let back =
             switch view.role {
-            case .requester: ResultView.Link(MenuEntry.orders.path, "Your orders")
-            case .associate: ResultView.Link(AssociatePages.path, "Your shift")
+            case .requester: ResultView.Link(MenuEntry.orders.path, tr("Your orders"))
+            case .associate: ResultView.Link(AssociatePages.path, tr("Your shift"))
             case .manager: ResultView.Link(DispatchDesk.List.orders.path(order.organization), "All orders")
             }
-        links = [back, .init(order.id.page + "/history", "History")]
-        isLive = !order.status.isFinal
+        links = [back, .init(order.id.page + "/history", tr("History"))]
         canStop = order.status == .started
         if searchesAgain, view.role != .associate { search = order.request.page }
         if isBeforeWork && view.role == .requester || isEstimate && view.role == .manager {
@@ -121,11 +125,11 @@ struct OrderPageView: Sendable {
         if view.role == .associate { addAssociateParts(order, form, now: now) }
         if view.role != .requester, order.status != .cancelled, order.billing.payment?.status != .waived {
             var list = FactList()
-            list.add("Less tax", Money(-order.bill.tax, order.bill.currency))
-            list.add("Promo code, paid by the platform", Money(order.bill.discount, order.bill.currency))
-            list.add("Commission", Money(-order.bill.commission, order.bill.currency))
+            list.add(tr("Less tax"), Money(-order.bill.tax, order.bill.currency))
+            list.add(tr("Promo code, paid by the platform"), Money(order.bill.discount, order.bill.currency))
+            list.add(tr("Commission"), Money(-order.bill.commission, order.bill.currency))
             list.add(
-                view.role == .associate ? "You earn" : "The helper earns",
+                view.role == .associate ? tr("You earn") : "The helper earns",
                 Money(order.bill.earnings, order.bill.currency),
                 isSum: true
             )
@@ -142,10 +146,10 @@ struct OrderPageView: Sendable {
         let isArrival = order.status == .accepted
         let hint =
             isArrival
-            ? "Only needed if we do not see you within \(OrderLimits.arrivalMeters) m of the location" : "Four digits"
+            ? tr("Only needed if we do not see you within \(OrderLimits.arrivalMeters) m of the location") : tr("Four digits")
         codeForm = CodeForm(
             isArrival: isArrival,
-            field: LabelledField("code", "Code", hint: hint, mode: "numeric", in: form),
+            field: LabelledField("code", tr("Code"), hint: hint, mode: "numeric", in: form),
             noShowAt: order.noShowAt.map { Moment($0, now: now) }
         )
         guard isArrival, let place = order.details.place?.description.replacing(" ", with: "") else { return }
@@ -184,29 +188,29 @@ struct OrderPageView: Sendable {
             for: "cashTip"
         )
         cash = CashForm(
-            tip: LabelledField("cashTip", "Tip in cash", hint: "Optional", mode: "decimal", in: form),
+            tip: LabelledField("cashTip", tr("Tip in cash"), hint: tr("Optional"), mode: "decimal", in: form),
             total: money(order.bill.total - order.bill.tip),
             dues: money(order.bill.commission + order.bill.tax),
-            confirm: isOwn ? "I have received the cash" : "The cash was paid",
+            confirm: isOwn ? tr("I have received the cash") : "The cash was paid",
             deny: isDisputed && !isOwn
-                ? "No cash was paid" : claim == .awaitingCash && isOwn ? "I did not receive it" : nil
+                ? "No cash was paid" : claim == .awaitingCash && isOwn ? tr("I did not receive it") : nil
         )
     }
 
     private static func bill(of order: Order) -> FactList {
         let total =
-            if order.endedAt == nil { "About" } else if order.status != .closed { "To pay" } else {
-                order.billing.payment?.status == .waived ? "Waived" : "Paid"
+            if order.endedAt == nil { tr("About") } else if order.status != .closed { tr("To pay") } else {
+                order.billing.payment?.status == .waived ? tr("Waived") : tr("Paid")
             }
         var list = FactList(
             order.bill,
-            base: order.isFeeDue ? "Cancellation fee" : "Base fee",
+            base: order.isFeeDue ? tr("Cancellation fee") : tr("Base fee"),
             minutes: order.minutes ?? order.details.minutes,
             order.terms.rules,
             total: total
         )
-        list.add("Refunded", Money(-order.billing.refunded, order.bill.currency))
-        list.add("Charged back", Money(-order.billing.disputed, order.bill.currency))
+        list.add(tr("Refunded"), Money(-order.billing.refunded, order.bill.currency))
+        list.add(tr("Charged back"), Money(-order.billing.disputed, order.bill.currency))
         return list
     }
 
@@ -214,19 +218,19 @@ struct OrderPageView: Sendable {
         let order = view.order
         var facts = FactList()
         let describe = { (party: OrderParty) in
-            party.name + (party.rating.mean.map { ", rated " + DispatchText.rating($0) } ?? "")
+            party.rating.mean.map { tr("\(party.name), rated \(DispatchText.rating($0))") } ?? party.name
         }
-        if view.role != .associate { facts.add("Helper", describe(view.associate)) }
-        if view.role != .requester { facts.add("Requested by", describe(view.requester)) }
+        if view.role != .associate { facts.add(tr("Helper"), describe(view.associate)) }
+        if view.role != .requester { facts.add(tr("Requested by"), describe(view.requester)) }
         facts.add(order.details, now: now)
-        facts.add("Price", DispatchText.price(order.terms.rules))
-        if order.status == .accepted { facts.add("Expected by", at: order.arriveBy, now: now) }
-        facts.add("Arrived", at: order.arrivedAt, now: now)
-        facts.add("Started", at: order.startedAt, now: now)
-        if order.status == .started { facts.add("Latest end time", at: order.stopAt, now: now) }
-        facts.add("Ended", at: order.endedAt, now: now)
-        facts.add("Why the bill was lowered", order.billing.correctionReason)
-        facts.add("Order", "\(order.id)")
+        facts.add(tr("Price"), DispatchText.price(order.terms.rules))
+        if order.status == .accepted { facts.add(tr("Expected by"), at: order.arriveBy, now: now) }
+        facts.add(tr("Arrived"), at: order.arrivedAt, now: now)
+        facts.add(tr("Started"), at: order.startedAt, now: now)
+        if order.status == .started { facts.add(tr("Latest end time"), at: order.stopAt, now: now) }
+        facts.add(tr("Ended"), at: order.endedAt, now: now)
+        facts.add(tr("Why the bill was lowered"), order.billing.correctionReason)
+        facts.add(tr("Order"), "\(order.id)")
         return facts
     }
 }

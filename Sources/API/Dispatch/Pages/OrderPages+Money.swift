@@ -12,16 +12,16 @@ extension OrderPages {
 
     /// Returns the page of a card payment that needs the requester, or nil if there is only the bank to wait for.
     func page(of payment: Payment?, _ order: Order, _ call: PageCall) -> PageReply? {
-        let what = "\(MoneyText.exact(order.bill.money)) for \(order.terms.serviceName)"
+        let what = tr("\(MoneyText.exact(order.bill.money)) for \(order.terms.serviceName)")
         let now = platform.services.now
-        if let page = CheckoutView.page(of: payment, for: what, cancel: "Pay another way", at: now, call) {
+        if let page = CheckoutView.page(of: payment, for: what, cancel: tr("Pay another way"), at: now, call) {
             return page
         }
         guard let bank = payment?.bankURL else { return nil }
-        let lead = "Confirm the payment on your bank’s page. You will return here afterwards."
-        return ResultView(.waiting, "Your bank wants you to confirm", lead, []).leading(
+        let lead = tr("Confirm the payment on your bank’s page. You will return here afterwards.")
+        return ResultView(.waiting, tr("Your bank wants you to confirm"), lead, []).leading(
             to: bank,
-            "Continue to your bank"
+            tr("Continue to your bank")
         ).page()
     }
 
@@ -38,8 +38,8 @@ extension OrderPages {
         return OrderPageView.PaymentForm(
             tip: LabelledField(
                 "tip",
-                "Tip",
-                hint: "Optional. All of it goes to \(view.associate.name).",
+                tr("Tip"),
+                hint: tr("Optional. All of it goes to \(view.associate.name)."),
                 mode: "decimal",
                 in: form
             ),
@@ -54,7 +54,7 @@ extension OrderPages {
     }
 
     private static func tip(_ order: Order, _ call: PageCall) throws(FormRejection) -> Int64 {
-        try call.read { $0.fee("tip", "Tip", in: order.bill.currency) ?? 0 }
+        try call.read { $0.fee("tip", tr("Tip"), in: order.bill.currency) ?? 0 }
     }
 
     private static func total(of order: Order, tip: Int64) -> Money {
@@ -68,12 +68,12 @@ extension OrderPages {
         case "cash": return try await pay(order, with: .cash, tip: tip, call)
         case "card":
             if let fault = platform.cardFault(in: Self.total(of: order, tip: tip)) {
-                throw FormRejection(form: call.form.withNotice(fault + " Please pay another way"))
+                throw FormRejection(form: call.form.withNotice(fault + " " + tr("Please pay another way")))
             }
             if platform.cardPage != nil { return .redirect(order.id.page + "/card?" + call.form.query(["tip"])) }
             let source = CardSource.checkout(returnURL: call.site(or: platform.site) + order.id.page)
             return try await pay(order, with: .card(source), tip: tip, call, query: "?" + CheckoutView.forward)
-        default: throw call.form.rejecting("source", "Pay with", "Please choose a payment method.")
+        default: throw call.form.rejecting("source", tr("Pay with"), tr("Please choose a payment method."))
         }
     }
 
@@ -125,7 +125,7 @@ extension OrderPages {
             provider: card == nil ? provider : nil,
             card: card
         )
-        return .page("order-card", view, title: "Pay by card")
+        return .page("order-card", view, title: tr("Pay by card"))
     }
 
     @Sendable func payFromCard(_ call: PageCall) async throws -> PageReply {
@@ -140,7 +140,7 @@ extension OrderPages {
     func confirmCash(_ order: Order, _ call: PageCall) async throws -> PageReply {
         let (actor, isReceived) = (try call.actor(), call.form.text("step") == "cash-received")
         let tip: Int64? =
-            isReceived ? try call.read { $0.fee("cashTip", "Tip in cash", in: order.bill.currency) ?? 0 } : nil
+            isReceived ? try call.read { $0.fee("cashTip", tr("Tip in cash"), in: order.bill.currency) ?? 0 } : nil
         return try await call.submit(Endpoint.confirmCash.with(order.id)) { key in
             try await payments.confirmCash(
                 order.id,

@@ -23,17 +23,15 @@ struct OrderPages: DispatchPageGroup {
                 send: payFromCard
             ),
         ]
+        .map { $0.sharedWithManagers(of: organization) }
+    }
+
+    @Sendable private func organization(_ call: PageCall) async throws -> OrganizationID? {
+        try await database.snapshot().order(call.id("order"))?.record.organization
     }
 
     func find(_ call: PageCall) async throws -> OrderView {
         try await platform.orders.order(call.id("order"), for: call.actor())
-    }
-
-    /// Leaves out the changes that do not alter the page's forms, because a reload discards what is being typed.
-    private static func state(of view: OrderView) -> String {
-        let order = view.order
-        let release = view.role == .associate && order.releasedAt != nil ? ".released" : ""
-        return "\(order.status.name).\(order.billing.payment?.status.name ?? "none").\(order.bill.total)" + release
     }
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
@@ -56,43 +54,45 @@ struct OrderPages: DispatchPageGroup {
         var view = OrderPageView(found, searchesAgain: searchesAgain, form, platform.positions, now: now)
         if found.role == .requester, order.status == .unpaid { view.payment = try await paymentForm(found, &form) }
         if found.isManager { try await addManagerForms(order, call, to: &view) }
-        if order.status == .closed { try await addDocumentsAndFeedback(found, call, to: &view) }
-        var feed = view.isLive ? RecordWatch.url(of: order.id.page, in: Self.state(of: found)) : nil
-        // A released associate gets offers again, and must not miss them while they are still on this page.
-        if found.role == .associate, order.releasedAt != nil,
-            try await database.snapshot().associate(order.associate)?.record.isOnline == true
-        {
-            (view.sharing, view.awaitsOffers, feed) = (.required(form), true, AssociatePages.offersFeed)
+        view.documents = try await documents(of: order, for: call.actor())
+        if order.status == .closed { try await addFeedback(found, call, to: &view) }
+        if Self.awaitsOffers(found) {
+            view.awaitsOffers = true
+            let isOnline = try await database.snapshot().associate(order.associate)?.record.isOnline == true
+            if isOnline { view.sharing = .required(form) }
         }
+        let feed = RecordWatch.url(of: order.id.page, in: Self.state(of: found))
         return .page("order", view, title: view.status.headline, form: form, feed: feed)
     }
 
-    private func addDocumentsAndFeedback(
-        _ found: OrderView,
-        _ call: PageCall,
-        to view: inout OrderPageView
-    ) async throws {
-        let (order, actor) = (found.order, try call.actor())
-        if let id = order.billing.invoice {
-            view.documents = [DispatchRow(try await platform.invoices.invoice(id, for: actor).invoice, now: now)]
-        }
-        if order.billing.refunded > 0 {
-            let refunds = ListCursor { try await platform.orderRefunds.list(of: order.id, for: actor, $0) }
-            for try await item in refunds {
-                var row = DispatchRow(item.creditNote, now: now)
-                row.detail = item.refund.reason ?? row.detail
-                if item.refund.status == .processing { (row.state, row.tone) = ("On its way", "wait") }
-                view.documents.append(row)
+    func documents(of order: Order, for actor: Actor) async throws -> OrderPageView.Documents? {
+        guard let id = order.billing.invoice else { return nil }
+        let invoice = try await platform.invoices.invoice(id, for: actor).invoice
+        var documents = OrderPageView.Documents(rows: [DispatchRow(invoice, now: now)])
+        guard order.billing.refunded > 0 else { return documents }
+        let refunds = ListCursor { try await platform.orderRefunds.list(of: order.id, for: actor, $0) }
+        for try await item in refunds {
+            var row = DispatchRow(item.creditNote, now: now)
+            row.detail = item.refund.reason ?? row.detail
+            if item.refund.status == .processing {
+                (row.state, row.tone) = (tr("On its way"), "wait")
+                documents.hasPendingRefund = true
             }
+            documents.rows.append(row)
         }
+        return documents
+    }
+
+    private func addFeedback(_ found: OrderView, _ call: PageCall, to view: inout OrderPageView) async throws {
+        let (order, actor) = (found.order, try call.actor())
         let items = try await ListCursor { try await platform.orderFeedbacks.list(of: order.id, for: actor, $0) }
             .collect()
         view.remarks = items.map { item in
             let party = item.feedback.role == .requester ? found.requester : found.associate
-            let poster = item.post.map { "\($0.content.author ?? "Someone") on \($0.content.network)" }
+            let poster = item.post.map { tr("\($0.content.author ?? tr("Someone")) on \($0.content.network)") }
             return OrderPageView.Remark(
-                author: poster ?? (item.feedback.role == found.role ? "You" : party.name),
-                rating: item.feedback.rating.map { "\($0) of 5" },
+                author: poster ?? (item.feedback.role == found.role ? tr("You") : party.name),
+                rating: item.feedback.rating.map { tr("\($0) of 5") },
                 comment: item.comment
             )
         }
@@ -104,19 +104,6 @@ struct OrderPages: DispatchPageGroup {
             name: (found.role == .requester ? found.associate : found.requester).name,
             scores: OrderLimits.ratings.map { KeyedOption("\($0)", "\($0)", chosen: call.form.text("rating")) }
         )
-    }
-
-    @Sendable private func follow(_ call: PageCall) async throws -> PageReply {
-        let first = try await find(call)
-        let (id, positions) = (first.order.id, platform.positions)
-        let interval = Duration.seconds(first.order.endedAt == nil && first.role != .manager ? 2 : 20)
-        let watch = RecordWatch(database: database, range: id.changeRange, page: id.page, interval: interval) {
-            let view = try await find(call)
-            return RecordWatch.Reading(state: Self.state(of: view)) {
-                OrderWhereabouts(view, positions)?.fragments ?? []
-            }
-        }
-        return .feed(watch.feed(call))
     }
 
     // MARK: History
@@ -145,11 +132,11 @@ struct OrderPages: DispatchPageGroup {
                 entry.actor == order.requester ? found.requester.name : names.first { $0.id == entry.actor }?.label
             return History.Entry(
                 what: OrderStatusText.text(of: entry.event),
-                who: name ?? "Automatic",
+                who: name ?? tr("Automatic"),
                 at: Moment(entry.at, now: now)
             )
         }
         let view = History(back: order.id.page, name: order.terms.serviceName, entries: entries, more: call.next(page))
-        return .page("order-history", view, title: "Order history")
+        return .page("order-history", view, title: tr("Order history"))
     }
 }

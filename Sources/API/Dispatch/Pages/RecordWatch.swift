@@ -10,12 +10,18 @@ internal import KVStore
 struct RecordWatch: Sendable {
     struct Reading: Sendable {
         let state: String
+        /// Whether the page awaits a change outside the watched ranges.
+        var needsPolling = false
         /// Renders the elements with `data-live`, which change without a reload.
         let fragments: @Sendable () -> [(name: String, markup: String)]
     }
 
+    private static let pollingInterval = Duration.seconds(3)
+
     let database: Database
     let range: KeyRange
+    /// The other records that the page shows.
+    var otherRanges: [KeyRange] = []
     /// The page's path.
     let page: String
     /// How often the fragments are rendered again while the record stays the same.
@@ -35,11 +41,12 @@ struct RecordWatch: Sendable {
                     try client.send(markup, as: .text, id: "0", event: name)
                 }
                 try await client.pace()
-                let changes = try await database.changes(in: range, after: cursor, wait: interval)
+                let wait = reading.needsPolling ? Self.pollingInterval : interval
+                let changes = try await database.changes(in: [range] + otherRanges, after: cursor, wait: wait)
                 // Cancellation ends the wait without an error.
                 try Task.checkCancellation()
                 cursor = changes.next
-                if !changes.entries.isEmpty { reading = try await read() }
+                if reading.needsPolling || !changes.entries.isEmpty { reading = try await read() }
             }
             try client.reload(page)
         }

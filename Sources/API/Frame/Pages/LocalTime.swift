@@ -50,7 +50,7 @@ extension Form {
         guard let text = text(name) else { return nil }
         if text == LocalTime.text(stored, in: zone) { return stored }
         if let found = LocalTime.instant(text, in: zone) { return found }
-        refuse(name, label, "Please use the format 2027-06-12 19:00.")
+        refuse(name, label, tr("Please use the format 2027-06-12 19:00."))
         return nil
     }
 }

@@ -3,7 +3,7 @@ package import APIPlatform
 /// Formats amounts of money in the page's language.
 package enum MoneyText {
     /// The mark between the units and the fraction in the page's language.
-    static var decimalSeparator: String { PageLanguage.current == .english ? "." : "," }
+    package static var decimalSeparator: String { PageLanguage.current == .english ? "." : "," }
 
     /// Returns the prefix for amounts: a symbol such as `$`, or a code such as `CHF` and a no-break space.
     package static func sign(_ currency: Currency) -> String { currency.amountPrefix }

@@ -110,6 +110,30 @@ package struct PageDispatcher: Sendable {
                 let allowance = limit.take(caller, request)
                 guard allowance.isGranted else { throw Problem.rateLimited(allowance) }
             }
+            guard try await enterAsManager(route, request, context, visitor) else {
+                return try await serve(route, request, context, visitor)
+            }
+            return try await PageLanguage.$current.withValue(.english) {
+                try await PageLanguage.$isNegotiated.withValue(false) { try await serve(route, request, context, visitor) }
+            }
+        } catch {
+            return await problem(error, request, context, visitor)
+        }
+    }
+
+    /// Enters the organization of a shared page's record if the visitor manages it, and returns whether they do.
+    private func enterAsManager(_ route: PageRoute, _ request: Request, _ context: APIContext, _ visitor: Visitor) async throws -> Bool {
+        guard let lookUp = route.organization, let platform, let actor = try? context.actor() else { return false }
+        let call = PageCall(request: request, context: context, visitor: visitor, form: Form(for: visitor), query: [:])
+        guard let organization = try await lookUp(call),
+            let role = try await platform.services.database.snapshot().effectiveRole(of: actor.user, in: organization),
+            role >= .manager
+        else { return false }
+        try await PageScope.enter(organization, call, platform)
+        return true
+    }
+
+    private func serve(_ route: PageRoute, _ request: Request, _ context: APIContext, _ visitor: Visitor) async throws -> Response {
             let query = URLText.fields(request.uri.query ?? "")
             if request.isRead {
                 let suggested = query.filter { field in route.kept.contains { Form.name(field.key, isLike: $0) } }
@@ -128,9 +152,6 @@ package struct PageDispatcher: Sendable {
                 return await response(try await confirmingLogin(call, show), call)
             }
             return try await handleSubmission(route, request, context, visitor, query)
-        } catch {
-            return await problem(error, request, context, visitor)
-        }
     }
 
     /// Handles a form submission.

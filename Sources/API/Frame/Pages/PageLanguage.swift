@@ -10,18 +10,19 @@ package enum PageLanguage {
     /// Whether the page exists in all languages.
     @TaskLocal static var isNegotiated = false
 
+    /// The visitor's language. Nil on a page that has no translation, and in the API.
+    package static var negotiated: Language? { isNegotiated ? current : nil }
+
     package static let parameter = "lang"
     package static let cookieName = "gala-language"
     /// The longest lifetime that browsers allow.
     private static let cookieLifetimeSeconds = 400 * 86_400
 
     /// The prefixes of the routes that have no translation: those for organizers, staff and admins, and the
-    /// capabilities other than giving, tickets and support.
+    /// capabilities other than giving, tickets, support and ordering a helper.
     private static let englishPaths = [
-        "/associate", "/console", "/dashboards", "/dispatch", "/events/{event}/door", "/files", "/helpers/",
-        "/invoices",
-        "/me/calendar", "/me/orders", "/me/position", "/meetings", "/orders", "/organiz", "/report", "/rsvps",
-        "/support/call", "/support/cases/{case}/history", "/support/held",
+        "/associate", "/console", "/dashboards", "/dispatch", "/events/{event}/door", "/files", "/me/calendar",
+        "/meetings", "/organiz", "/report", "/rsvps", "/support/call", "/support/cases/{case}/history", "/support/held",
     ]
 
     static func isTranslated(_ path: String) -> Bool {

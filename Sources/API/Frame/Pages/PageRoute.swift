@@ -50,6 +50,8 @@ internal import Synchronization
 /// - **Other errors** are rendered as error pages. Handlers throw the same errors as API routes.
 package struct PageRoute: Sendable {
     package typealias Handler = @Sendable (PageCall) async throws -> PageReply
+    /// Returns the organization of the record in a page's path, or nil if there is no such record.
+    package typealias OrganizationLookup = @Sendable (PageCall) async throws -> OrganizationID?
 
     /// The access level of a page.
     package enum Access: Sendable {
@@ -86,6 +88,16 @@ package struct PageRoute: Sendable {
     private(set) var isTranslated: Bool
     /// The entries under which the page is shown.
     let menuEntries: [MenuEntry]
+    /// See ``sharedWithManagers(of:)``.
+    private(set) var organization: OrganizationLookup?
+
+    /// Returns the same route, for a record that both a customer and an organization's managers open. The managers get
+    /// it like their other pages: in English, and with the organization's menu. The handlers still check access.
+    package func sharedWithManagers(of organization: @escaping OrganizationLookup) -> PageRoute {
+        var route = self
+        route.organization = organization
+        return route
+    }
 
     /// The same route, always in English. Most such routes need only their path; see ``PageLanguage``.
     package var inEnglish: PageRoute {

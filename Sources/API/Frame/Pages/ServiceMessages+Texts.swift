@@ -31,6 +31,8 @@ extension ServiceMessages {
             trKey("A cause that you chose is over, and accepts only one-time gifts."),
         "Event {1} accepts no donations.": trKey("A cause that you chose accepts no gifts."),
         "The promo code covers only {1} of these places.": trKey("The promo code covers only {1} of these tickets."),
+        "A user may have {1} scheduled or searching requests.":
+            trKey("You can have at most {1} open requests. Please cancel one first."),
     ]
 
     /// The first match wins.
@@ -109,5 +111,12 @@ extension ServiceMessages {
         trKey("The place has another guest by now. Look at it again."),
         trKey("Only the organizer can change the name on this ticket."),
         trKey("The organizer needs a name or answers for each ticket."),
+        trKey("There is no such service."),
+        trKey("The service is not offered at this place."),
+        trKey("The bill was just lowered. Nothing was paid."),
+        trKey("The cash payment is disputed. A manager decides."),
+        trKey("Only a closed order can be rated."),
+        trKey("The order closed over 30 days ago."),
+        trKey("The account has orders that are neither closed nor cancelled. Finish, pay or cancel them first."),
     ]
 }

@@ -33,6 +33,11 @@ package struct Invoices: Sendable {
         return InvoiceView(invoice, showsEarnings: isManager)
     }
 
+    /// Returns the organization that has issued an invoice, or nil if there is no such invoice. Checks no access.
+    package func seller(of id: InvoiceID) async throws -> OrganizationID? {
+        try await context.services.database.snapshot().invoice(id)?.seller
+    }
+
     /// Lists an organization's invoices and credit notes, highest number first. For its managers.
     ///
     /// - Parameter year: Nil for all years.
