@@ -8,11 +8,15 @@ extension DispatchCapability: RightsProvider {
         Grant("dispatch-requests", endsWith: [.block, .hiding], jobs: [DispatchRequest.timer.kind]),
         Grant("dispatch-offers", endsWith: [.block, .removal, .hiding], jobs: [MatchingPass.kind]),
         Grant("dispatch-orders", endsWith: [.block, .removal, .hiding]),
-        Grant("dispatch-alerts", endsWith: [.block, .removal], jobs: [ManagerAlert.kind]),
-        Grant("engagement-invitations", endsWith: [.block, .hiding], jobs: [EngagementNotification.kind]),
+        Grant(
+            "dispatch-alerts",
+            endsWith: [.block, .removal],
+            jobs: [DispatchEvent.kind, ReleasedJobs.ForManagers.kind]
+        ),
+        Grant("engagement-invitations", endsWith: [.block, .hiding], jobs: [ReleasedJobs.ForEngaged.kind]),
     ]
 
-    package static let unconditionalJobs = [MatchingNotification.kind, OrderFact.kind, Order.deadlineTimer.kind]
+    package static let unconditionalJobs = [ReleasedJobs.ForParty.kind, OrderFact.kind, Order.deadlineTimer.kind]
 
     /// Ending an order writes dozens of keys.
     private static let ordersPerSweep = 5

@@ -18,11 +18,11 @@ extension FeatureLevel {
 package enum DispatchCapability: NotificationProvider, SettingsProvider, PersonalDataProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let context = DispatchContext(registry)
-        let notifier = Notifier(settings: registry[NotificationSettings.self])
+        let notifier = DispatchNotifier(registry)
         let facts = OrderFact.handler(notifier, registry[OrderWebhookEncoder.self], ids: registry.services.ids)
         let orders = Orders(context, positions: registry[Positions.self])
         let timers = Order.timerHandler(context, orders.positions)
-        registry.add(orders, jobHandlers: [timers, facts, ManagerAlert.handler(notifier)])
+        registry.add(orders, jobHandlers: [timers, facts] + notifier.handlers)
         registry.add(OrderFeedbacks(context: context))
         registry.add(SocialPosts(services: registry.services))
         BillingPart.register(in: &registry)
@@ -31,7 +31,7 @@ package enum DispatchCapability: NotificationProvider, SettingsProvider, Persona
 
     package static let tables = MatchingPart.tables + Orders.tables + OrderFeedbacks.tables + BillingPart.tables
 
-    package static let backfillScans = [EarlierOrders.scan]
+    package static let backfillScans = [EarlierOrders.scan, Order.debtScan]
 
     package static func verificationRules() -> [any VerificationRule] {
         MatchingPart.verificationRules() + [OrderRule(), FeedbackRule()] + BillingPart.verificationRules()
@@ -44,8 +44,7 @@ package enum DispatchCapability: NotificationProvider, SettingsProvider, Persona
 
     package static let settings: [any AnySetting] = MatchingPart.settings + BillingPart.settings
 
-    package static let templates =
-        MatchingPart.templates + OrderNotices.all + ManagerNotices.all + BillingPart.templates
+    package static let templates = DispatchNotifier.templates
 
     package static func mailContent(for mail: MailContext) async throws -> MailContent? {
         var content = MailContent()
@@ -73,6 +72,7 @@ package enum DispatchCapability: NotificationProvider, SettingsProvider, Persona
         case "order": "/orders/\(subject.id)"
         case "dispatch-request": "/helpers/requests/\(subject.id)"
         case "dispatch-services": "/dispatch/\(subject.id)/services"
+        case "dispatch-associates": "/dispatch/\(subject.id)/helpers"
         case "offer", "engagement": "/associate"
         default: nil
         }

@@ -31,6 +31,8 @@ package final class Notifier: Sendable {
         let tracking: MailTracking?
         /// Whether the mail is stored without its job. The caller must then see to `Transaction.releaseMail(_:due:)`.
         package var holdsMail = false
+        /// Whether it goes only to the recipient's other channels.
+        package var omitsMail = false
 
         package init(
             user: UserID,

@@ -19,6 +19,7 @@ struct PreparedNotification: Sendable {
         createdAt = now
         unmailed = recipient.unmailed
         targets = zip(ids.dropFirst(), recipient.targets).map { (DeliveryID($0), $1) }
+        if message.omitsMail { targets.removeAll { $0.target.channel == .email } }
     }
 
     var subject: NoticeSubject { message.subject }

@@ -24,6 +24,7 @@ import Testing
                 "message-to-donors", "message-to-ticket-holders", "order-payment-requested", "receipt-cancelled",
                 "report-failed", "report-ready", "team-invitation", "ticket-cancelled", "ticket-ended",
                 "ticket-received", "ticket-transferred", "ticket-sent", "guest-replaced", "invoice-cancelled",
+                "dispatch-cancelled", "associate-removed",
             ]
         ),
         // The recipient has created or changed their own account.
@@ -96,12 +97,26 @@ import Testing
             [.recipient],
             [
                 "order-searching", "order-unserved", "order-accepted", "order-arrived", "order-started",
-                "order-cancelled", "order-withdrawn", "order-cash", "order-cash-disputed", "order-bill", "order-closed",
+                "order-cancelled", "order-withdrawn", "order-cash", "order-cash-disputed", "order-bill",
+                "order-confirmed", "order-reminder", "order-refunded", "order-chargeback", "associate-offline",
                 "earnings-requested", "earnings-paid", "earnings-stopped",
             ]
         ),
         // It tells managers of an order that one of their own associates has taken.
-        ([.recipient], ["dispatch-late", "dispatch-overrun", "dispatch-cash-disputed"]),
+        (
+            [.recipient],
+            [
+                "dispatch-late", "dispatch-overrun", "dispatch-cash-disputed", "dispatch-complaint",
+                "dispatch-refunded", "dispatch-chargeback",
+            ]
+        ),
+        // It passes between managers and an associate who has accepted the engagement.
+        (
+            [.recipient],
+            ["order-assignment", "order-due", "dispatch-confirmed", "dispatch-declined", "dispatch-associate-left"]
+        ),
+        // It ends the recipient's own order, and is the receipt for their card payment.
+        ([.recipient, .cardPayment], ["order-closed"]),
     ]
 
     @Test(arguments: QuotaWorld.Addressee.allCases)

@@ -11,7 +11,7 @@ RELEASES = ("a25f5083", "acea2bb1")
 # The jobs between a change and the mail server.
 MAIL_JOBS = (
     "receipts-update", "ticket-receipt", "receipt-mail", "invoice-mail", "meeting-fact", "meeting-fan-out",
-    "meeting-notice", "order-fact", "engagement-notification", "mail-admission", "report",
+    "meeting-notice", "order-fact", "engagement-notification", "dispatch-event", "mail-admission", "report",
 )
 
 

@@ -1,7 +1,6 @@
 internal import DomainConfiguration
 internal import DomainCore
 internal import DomainLedger
-internal import DomainNotifications
 internal import DomainPayments
 
 /// What bills, payments, invoices and promo codes contribute to ``DispatchCapability``.
@@ -26,8 +25,6 @@ enum BillingPart {
     ]
 
     static let settings: [any AnySetting] = []
-
-    static let templates: [Notice] = []
 }
 
 extension RequestSubject.Kind {

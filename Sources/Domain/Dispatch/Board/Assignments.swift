@@ -47,7 +47,7 @@ package struct Assignments: Sendable {
             var editor = try await DispatchRequestEditor(id, in: txn)
             try await services.requireManager(manager, of: editor.request.terms.organization, txn)
             if editor.request.status == .matched { throw editor.request.illegalTransition }
-            try await editor.endAssignment(as: .revoked, by: manager)
+            try await editor.endAssignment(as: .assignmentRevoked, by: manager)
             try await editor.save()
         }
     }

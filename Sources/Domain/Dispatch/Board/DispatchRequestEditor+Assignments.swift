@@ -8,17 +8,17 @@ extension DispatchRequestEditor {
     mutating func assign(to user: UserID, by manager: UserID) async throws {
         if request.status == .noAssociate {
             try await reopen()
-            assignmentChanges.append(.init(kind: .reopened, associate: user, actor: manager))
+            announce(.reopened, associate: user, by: manager)
         }
         if let open = request.openOffer {
             try await closeOffer(as: .withdrawn)
             request.asked.removeAll { $0 == open.associate }
         }
-        try await closeAssignment(as: .revoked, by: manager)
+        try await closeAssignment(as: .assignmentRevoked, by: manager)
         request.assignment = RequestAssignment(of: request, to: user, at: now)
         request.droppedBy = nil
         try await change(user) { $0.assignments.append(request.id) }
-        assignmentChanges.append(.init(kind: .offered, associate: user, actor: manager))
+        announce(.assignmentOffered, associate: user, by: manager)
     }
 
     /// The requester was told that nobody would come, so cancelling or being absent must cost them nothing.
@@ -42,7 +42,7 @@ extension DispatchRequestEditor {
         } else {
             return try await saveWithOrder(for: user, context)
         }
-        assignmentChanges.append(.init(kind: .accepted, associate: user, actor: user))
+        announce(.assignmentAccepted, associate: user, by: user)
         try await save()
     }
 
@@ -50,31 +50,34 @@ extension DispatchRequestEditor {
     mutating func advance(_ assignment: RequestAssignment, _ context: DispatchContext) async throws {
         let user = assignment.associate
         if !assignment.isAccepted {
-            try await endAssignment(as: .expired, by: nil)
+            try await endAssignment(as: .assignmentExpired, by: nil)
         } else if try await !txn.mayServe(request, user) {
-            try await endAssignment(as: .withdrawn, by: nil)
+            try await endAssignment(as: .assignmentWithdrawn, by: nil)
         } else if try await !isBusy(user) {
-            assignmentChanges.append(.init(kind: .due, associate: user, actor: nil))
+            announce(.assignmentDue, associate: user, by: nil)
             return try await saveWithOrder(for: user, context)
         } else if now < waitingDeadline {
             try await wait(for: user)
         } else {
-            try await endAssignment(as: .withdrawn, by: nil)
+            try await endAssignment(as: .assignmentWithdrawn, by: nil)
         }
         try await save()
     }
 
     /// Ends the assignment because its associate cannot or will not come.
     mutating func dropAssignment(by actor: UserID?) async throws {
-        try await endAssignment(as: request.assignment?.isAccepted == true ? .withdrawn : .declined, by: actor)
+        try await endAssignment(
+            as: request.assignment?.isAccepted == true ? .assignmentWithdrawn : .assignmentDeclined,
+            by: actor
+        )
     }
 
     /// Ends the assignment without an order. A request that is due gets a search of the full length.
-    mutating func endAssignment(as kind: AssignmentChange.Kind, by actor: UserID?) async throws {
+    mutating func endAssignment(as kind: DispatchEvent.Kind, by actor: UserID?) async throws {
         guard let user = request.assignment?.associate else { return }
         try await closeAssignment(as: kind, by: actor)
-        if kind != .revoked { request.droppedBy = user }
-        if actor == user, kind != .revoked {
+        if kind != .assignmentRevoked { request.droppedBy = user }
+        if actor == user, kind != .assignmentRevoked {
             request.missed.removeAll { $0 == user }
             if !request.asked.contains(user) { request.asked.append(user) }
         }
@@ -83,11 +86,13 @@ extension DispatchRequestEditor {
         try await giveUpIfBarred()
     }
 
-    mutating func closeAssignment(as kind: AssignmentChange.Kind, by actor: UserID?) async throws {
+    mutating func closeAssignment(as kind: DispatchEvent.Kind, by actor: UserID?) async throws {
         guard let user = request.assignment?.associate else { return }
+        // The requester counts on an associate who has accepted.
+        let isBrokenOff = request.assignment?.isAccepted == true && request.isOpen
         request.assignment = nil
         try await change(user) { $0.removeAssignment(request.id) }
-        assignmentChanges.append(.init(kind: kind, associate: user, actor: actor))
+        announce(isBrokenOff ? .assignmentWithdrawn : kind, associate: user, by: actor)
     }
 
     // MARK: Becoming an order

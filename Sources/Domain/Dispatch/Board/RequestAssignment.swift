@@ -47,30 +47,6 @@ package struct RequestAssignment: Record, Hashable {
     }
 }
 
-/// A change of an assignment that somebody must be notified of.
-struct AssignmentChange: Hashable, Sendable {
-    enum Kind: Hashable, Sendable {
-        case offered
-        /// Only if the order does not begin in the same commit.
-        case accepted
-        case declined
-        case expired
-        /// The associate had accepted, and has withdrawn, has left, is blocked or is still busy.
-        case withdrawn
-        /// A manager took the assignment back, or the request has ended.
-        case revoked
-        /// The timer has created the order.
-        case due
-        /// The request had ended without an associate.
-        case reopened
-    }
-
-    let kind: Kind
-    let associate: UserID
-    /// Nil for a timer or a sweep.
-    let actor: UserID?
-}
-
 extension DispatchRequest {
     /// The time for which the help was requested.
     package var neededAt: Instant { details.startsAt ?? createdAt }

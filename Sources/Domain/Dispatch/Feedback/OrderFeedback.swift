@@ -69,7 +69,11 @@ package struct OrderFeedback: Record, Hashable {
 package struct DispatchRating: Record, Hashable {
     package private(set) var count = 0
     package private(set) var sum = 0
+    /// For a requester, the associates of their latest orders with a complaint by either party.
+    private(set) var avoided: [UserID] = []
     package var unknownFields = UnknownFields()
+
+    private static let maxAvoided = 100
 
     package init() {}
 
@@ -80,6 +84,10 @@ package struct DispatchRating: Record, Hashable {
     package var roundedMean: Double? { mean.map { ($0 * 100).rounded() / 100 } }
 
     mutating func add(_ rating: Int) { (count, sum) = (count + 1, sum + rating) }
+
+    mutating func avoid(_ associate: UserID) {
+        avoided = avoided.filter { $0 != associate }.suffix(Self.maxAvoided - 1) + [associate]
+    }
 
     static func key(of user: UserID, as role: Order.Role) -> DomainKey {
         Table.dispatchRatings.rows(of: user).appending(role.rawValue)
@@ -92,11 +100,13 @@ package struct DispatchRating: Record, Hashable {
     package init(from reader: inout RecordReader) throws(RecordError) {
         count = Int(clamping: try reader.number(1))
         sum = Int(clamping: try reader.number(2))
+        avoided = try reader.numbers(3).map { UserID($0) }
     }
 
     package func write(to writer: inout RecordWriter) {
         writer.number(1, UInt64(count))
         writer.number(2, UInt64(sum))
+        writer.numbers(3, avoided.map(\.rawValue))
     }
 }
 

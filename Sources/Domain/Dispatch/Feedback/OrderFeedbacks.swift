@@ -40,18 +40,23 @@ package struct OrderFeedbacks: Sendable {
             var ratings = try await txn.dispatchRating(of: rated.user, as: rated.role)
             ratings.add(rating)
             txn.put(ratings, at: DispatchRating.key(of: rated.user, as: rated.role))
+            if feedback.isComplaint { try await txn.fileComplaint(feedback, on: found.record) }
             return answer(Item(feedback: feedback, post: nil))
         }
     }
 
-    /// Lists the requester's feedback, the associate's, and then the posts, oldest first.
+    /// Lists the requester's feedback, the associate's, and then the posts, oldest first. Only managers always see all.
     ///
     /// - Throws: `not-found`, or a store error.
     package func list(of id: OrderID, for actor: Actor, _ page: PageRequest = PageRequest()) async throws -> Page<Item>
     {
         let snapshot = try await context.services.database.snapshot()
-        _ = try await snapshot.order(id, for: actor, context)
-        let found: Page<Stored<OrderFeedback>> = try await snapshot.records(under: OrderFeedback.keys(of: id), page)
+        let (order, role) = try await snapshot.order(id, for: actor, context)
+        let hidden = try await hiddenAuthor(on: order.record, from: actor.user, as: role, snapshot)
+        let found: Page<Stored<OrderFeedback>> = try await page.select(
+            where: { hidden == nil || $0.record.role != hidden },
+            in: { part throws(TransactionError) in try await snapshot.records(under: OrderFeedback.keys(of: id), part) }
+        )
         let keys = found.items.compactMap(\.record.post).map(SocialPost.key)
         let posts: [Stored<SocialPost>] = try await snapshot.records(at: keys)
         var remaining = posts.map(\.record)[...]
@@ -59,6 +64,21 @@ package struct OrderFeedbacks: Sendable {
             Item(feedback: $0.record, post: $0.record.post == nil ? nil : remaining.popFirst())
         }
         return Page(items: items, places: found.places, next: found.next)
+    }
+
+    /// Returns the role whose rating a user may not read, if there is one.
+    private func hiddenAuthor(
+        on order: Order,
+        from user: UserID,
+        as role: Order.Role,
+        _ snapshot: Snapshot
+    ) async throws -> Order.Role? {
+        let key = OrderFeedback.key(of: order.id, by: order.rated(by: role).role)
+        guard role != .manager, let other = try await snapshot.record(OrderFeedback.self, at: key)?.record,
+            try await !snapshot.shows(other, on: order, to: role),
+            try await !context.organizers.mayOrganize(user, for: order.organization, in: snapshot)
+        else { return nil }
+        return other.role
     }
 
     @inline(never) private static func validate(_ rating: Int, _ comment: String?) throws(DomainError) {

@@ -33,7 +33,7 @@ struct AssociateSearch: Record, Hashable {
         meters = request.terms.rules.searchMeters
         zone = request.terms.zone.searchable
         skills = request.requiredSkills.map(\.searchable)
-        skipped = [request.requester] + request.excluded + request.asked
+        skipped = [request.requester] + request.excluded + request.asked + request.avoided
         missed = request.missed
     }
 

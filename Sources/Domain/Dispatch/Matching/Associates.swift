@@ -56,8 +56,7 @@ package struct Associates: Sendable {
                     subject: user.rawValue,
                     in: txn
                 )
-                let job = EngagementNotification(engagement, revision: try await txn.startTimestamp().rawValue)
-                try txn.schedule(job, at: Home(of: user), due: now)
+                try await txn.announce(.engaged, engagement, by: manager)
             }
             try await txn.save(engagement, replacing: old)
             let associate = try await txn.associate(user)?.record
@@ -113,6 +112,11 @@ package struct Associates: Sendable {
     ) async throws -> DispatchRequestID? {
         guard let engagement = try await txn.engagement(of: user, in: organization) else { return nil }
         try await txn.remove(engagement)
+        if actor != user {
+            try await txn.announce(.dismissed, engagement, by: actor)
+        } else if engagement.isAccepted {
+            try await txn.announce(.left, engagement, by: actor)
+        }
         try await txn.dropAssignments(of: user, in: organization, by: actor)
         guard let offer = try await txn.openOffer(to: user) else { return nil }
         var editor = try await DispatchRequestEditor(offer.request, in: txn)

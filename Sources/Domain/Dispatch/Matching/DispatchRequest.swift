@@ -31,6 +31,8 @@ package struct DispatchRequest: Record, Hashable {
     var missed: [UserID] = []
     /// The associates who accepted, and then cancelled or did not come. No later search asks them.
     var excluded: [UserID] = []
+    /// The associates whom this search skips, because of a complaint about an earlier order of the requester.
+    var avoided: [UserID] = []
     /// The order of a matched request, or the one that was cancelled with it.
     package internal(set) var order: OrderID?
     var revision: UInt64 = 0
@@ -131,6 +133,7 @@ package struct DispatchRequest: Record, Hashable {
         assignment = try reader.record(ifPresent: 19)
         droppedBy = try reader.id(ifPresent: 20)
         searchesUntilStart = try reader.flag(ifPresent: 21) ?? false
+        avoided = try reader.numbers(30).map { UserID($0) }
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -155,6 +158,7 @@ package struct DispatchRequest: Record, Hashable {
         writer.record(19, assignment)
         writer.id(20, droppedBy)
         writer.flag(21, searchesUntilStart ? true : nil)
+        writer.numbers(30, avoided.map(\.rawValue))
     }
 }
 

@@ -13,8 +13,7 @@ struct DispatchRequestEditor {
     let now: Instant
     private let original: DispatchRequest?
     let txn: Transaction
-    var assignmentChanges: [AssignmentChange] = []
-    private var notices: [MatchingNotification.Content] = []
+    private var events: [(kind: DispatchEvent.Kind, associate: UserID?, actor: UserID?)] = []
 
     /// When the ``MatchingPass`` for a request that begins to wait is due.
     enum NextPass {
@@ -51,7 +50,7 @@ struct DispatchRequestEditor {
         try take(.searchAgain)
         (request.searchFrom, request.order, request.asked) = (now, nil, [])
         request.excluded = request.excluded.suffix(MatchingLimits.offersPerSearch) + [user]
-        notices.append(.searching)
+        announce(.searchResumed)
     }
 
     mutating func giveUpIfLate() async throws {
@@ -62,20 +61,21 @@ struct DispatchRequestEditor {
     /// Ends a waiting search whose requester or service an admin has barred.
     mutating func giveUpIfBarred() async throws {
         guard request.isWaiting, try await txn.isBarred(request.terms, for: request.requester) else { return }
-        notices = []
+        events.removeAll { $0.kind == .searchResumed }
         try await giveUp()
     }
 
     private mutating func giveUp() async throws {
         try take(.giveUp)
         try await txn.returnPromo(request.billing.promo, of: request.id.rawValue)
-        notices.append(.unserved)
+        announce(.unserved)
     }
 
     /// Cancels the request. The caller cancels its order, if it has one.
     mutating func cancel(by actor: UserID? = nil) async throws {
         try take(.cancel)
-        try await closeAssignment(as: .revoked, by: actor)
+        announce(.requestCancelled, by: actor)
+        try await closeAssignment(as: .assignmentRevoked, by: actor)
         if request.openOffer != nil { try await closeOffer(as: .withdrawn) }
         try await txn.returnPromo(request.billing.promo, of: request.id.rawValue)
     }
@@ -105,7 +105,7 @@ struct DispatchRequestEditor {
         request.openOffer = .init(id: id, associate: user, expiresAt: offer.expiresAt)
         request.asked.append(user)
         request.offers += 1
-        notices.append(.offer)
+        announce(.offered, associate: user)
         return true
     }
 
@@ -135,13 +135,21 @@ struct DispatchRequestEditor {
         (offer.status, offer.order) = (status, request.order)
         associate.task = request.order.map(Associate.Work.order) ?? Associate.Work.none
         if status == .expired { associate.expiries += 1 } else if status != .withdrawn { associate.expiries = 0 }
-        if associate.expiries >= MatchingLimits.expiries { associate.isOnline = false }
+        if associate.expiries >= MatchingLimits.expiries {
+            associate.isOnline = false
+            announce(.wentOffline, associate: associate.user)
+        }
         txn.put(offer, at: MatchingKeys.offer(offer.id, to: offer.associate))
         txn.put(associate, at: MatchingKeys.associate(associate.user))
         return offer
     }
 
     // MARK: Saving
+
+    /// Notes an event, which ``save(nextPass:)`` schedules.
+    mutating func announce(_ kind: DispatchEvent.Kind, associate: UserID? = nil, by actor: UserID? = nil) {
+        events.append((kind, associate, actor))
+    }
 
     mutating func take(_ event: DispatchRequest.Event) throws {
         let next = try DispatchRequest.lifeCycle.next(from: request.status, on: event) { $0.name }
@@ -152,6 +160,9 @@ struct DispatchRequestEditor {
     mutating func save(nextPass: NextPass = .now) async throws {
         guard request != original else { return }
         request.revision += 1
+        if request.status == .searching, original?.status != .searching {
+            request.avoided = try await txn.avoidedAssociates(of: request.requester)
+        }
         if request.isOpen, request.details.startsAt != nil, txn.level >= .dispatchBoard {
             request.searchesUntilStart = true
         }
@@ -160,13 +171,11 @@ struct DispatchRequestEditor {
             let due = nextPass == .now ? now : MatchingPass.tick(after: now)
             try txn.schedule(MatchingPass(for: request), at: MatchingKeys.passHome, due: due)
         }
-        if request.status != original?.status {
-            if request.status == .scheduled { try txn.alertManagers(.init(.booked, request), due: now) }
-            if request.status == .noAssociate { try txn.alertManagers(.init(.unserved, request), due: now) }
+        if original == nil, request.status == .scheduled {
+            announce(.booked, by: request.details.enteredBy ?? request.requester)
         }
-        for content in notices {
-            let job = MatchingNotification(content, request)
-            try txn.schedule(job, at: Home(of: job.user), due: now)
+        for (kind, associate, actor) in events {
+            try txn.announce(DispatchEvent(kind, request, associate: associate, by: actor), due: now)
         }
     }
 }

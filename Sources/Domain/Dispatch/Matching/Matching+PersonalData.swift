@@ -96,7 +96,7 @@ extension MatchingPart {
         _ context: ErasureContext
     ) async throws {
         _ = try await context.registry.services.database.transact { txn in
-            try await Associates.dismiss(user, from: organization, in: txn)
+            try await Associates.dismiss(user, from: organization, by: user == context.user ? user : nil, in: txn)
         }
     }
 

@@ -1,19 +1,17 @@
 package import DomainConfiguration
 internal import DomainCore
-internal import DomainNotifications
 
 /// What services, associates, requests and offers contribute to ``DispatchCapability``.
 enum MatchingPart {
     static func register(in registry: inout ServiceRegistry) {
         let (matcher, context) = (Matcher(registry), DispatchContext(registry))
-        let notifier = Notifier(settings: registry[NotificationSettings.self])
         registry.add(DispatchServices(matcher))
-        registry.add(Associates(matcher, context), jobHandlers: [EngagementNotification.handler(notifier)])
+        registry.add(Associates(matcher, context))
         registry.add(Assignments(context))
         registry.add(DispatchOffers(matcher, context))
         registry.add(
             DispatchRequests(matcher, context),
-            jobHandlers: [DispatchRequest.timerHandler(context), matcher.handler, MatchingNotification.handler(notifier)]
+            jobHandlers: [DispatchRequest.timerHandler(context), matcher.handler]
         )
     }
 
@@ -31,8 +29,6 @@ enum MatchingPart {
         ]
 
     static let settings: [any AnySetting] = [Setting.dispatchCommission, Setting.dispatchDebtLimit]
-
-    static let templates = MatchingNotices.all + [EngagementNotification.notice]
 }
 
 extension RequestSubject.Kind {

@@ -125,7 +125,7 @@ extension Order {
         return status == .arrived || status == .accepted && now >= freeUntil && now <= arriveBy
     }
 
-    /// What the order's one ``deadlineTimer`` does next, and when. Nil once the order is archived.
+    /// What the order's one ``deadlineTimer`` does next, and when. Nil for a debt, and once the order is archived.
     var timer: (event: Event, due: Instant)? {
         let next: (event: Event, due: Instant?) =
             switch status {
@@ -133,7 +133,7 @@ extension Order {
             case .arrived: (.noShow, noShowAt?.advanced(by: OrderLimits.patience))
             case .started: (.stopped, stopAt)
             case _ where releasedAt == nil: (.released, paymentDueAt)
-            default: (.archived, isArchived ? nil : endedAt?.advanced(by: OrderLimits.archiveAfter))
+            default: (.archived, archiveAt)
             }
         return next.due.map { (next.event, $0) }
     }

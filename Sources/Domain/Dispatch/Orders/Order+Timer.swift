@@ -3,11 +3,12 @@ internal import DomainPositions
 internal import KVStore
 
 extension Order {
-    /// Takes the step that the parties have left out, releases the associate, or archives the order. See ``timer``.
+    /// Takes the step that the parties have left out, releases the associate, reminds of the bill, or archives the order.
+    /// See ``timer``.
     static let deadlineTimer = RecordTimer<Self>(
         JobKind(217, "order-timer"),
         subject: { $0.id.rawValue },
-        due: { $0.timer?.due }
+        due: { $0.timer?.due ?? $0.remindAt }
     )
 
     static func timerHandler(_ context: DispatchContext, _ positions: Positions) -> JobHandler {
@@ -38,6 +39,12 @@ extension Order {
             } else {
                 try editor.take(timer.event, by: nil)
             }
+        }
+        if let due = editor.order.remindAt, due <= editor.now {
+            editor.order.reminder = .done
+            // A pending reminder proves the feature level, which this node may not have learned yet.
+            let event = DispatchEvent(.overdue, editor.order)
+            try txn.schedule(event, at: event.home, due: editor.now)
         }
         try await editor.save()
     }

@@ -35,6 +35,8 @@ package struct Order: Record, Hashable {
     /// Whether the bill is the cancellation fee.
     package internal(set) var isFeeDue = false
     package internal(set) var isArchived = false
+    /// Nil unless the order has been a debt at feature level 7 or above.
+    var reminder: Reminder?
     /// The event that caused the latest commit with a new status. Repeating its step changes nothing.
     var lastEvent = Event.accepted
     /// The number of history entries.
@@ -85,6 +87,7 @@ package struct Order: Record, Hashable {
         isArchived = try reader.flag(ifPresent: 19) ?? false
         lastEvent = try reader.choice(20)
         revision = try reader.number(21)
+        reminder = try reader.choice(ifPresent: 29)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -109,6 +112,7 @@ package struct Order: Record, Hashable {
         writer.flag(19, isArchived ? true : nil)
         writer.choice(20, lastEvent)
         writer.number(21, revision)
+        writer.choice(29, reminder)
     }
 }
 

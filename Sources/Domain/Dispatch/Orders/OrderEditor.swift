@@ -86,13 +86,11 @@ package struct OrderEditor {
     // MARK: Saving
 
     package mutating func save() async throws {
-        let home = Home(namedBy: order.id)
+        if txn.level >= .dispatchEvents { order.trackDebt(at: now) }
         if let stored { try await txn.save(order, replacing: stored) } else { try await txn.insert(order) }
         for entry in unsaved {
             txn.put(entry, at: OrderKeys.history(of: order.id).appending(entry.sequence))
-            try alertManagers(after: entry.event)
-            guard entry.event.isAnnounced(at: txn.level) else { continue }
-            try await txn.schedule(OrderFact(order, entry), inLine: order.id.rawValue, at: home, due: now)
+            try await announce(entry)
         }
         if stored?.needsCode == true, !order.needsCode { txn.delete(OrderKeys.codeTries(of: order.id)) }
         if stored?.releasedAt == nil, order.releasedAt != nil {
@@ -104,13 +102,17 @@ package struct OrderEditor {
         (stored, unsaved) = (order, [])
     }
 
-    private func alertManagers(after event: Order.Event) throws {
-        switch event {
-        case .accepted: try txn.alertManagers(.init(.late, order), due: order.arriveBy)
-        case .started: try txn.alertManagers(.init(.overrun, order), due: order.overrunAt ?? now)
-        case .cashDisputed: try txn.alertManagers(.init(.cashDisputed, order), due: now)
+    private func announce(_ entry: OrderHistoryEntry) async throws {
+        switch entry.event {
+        case .accepted: try txn.announce(DispatchEvent(.late, order), due: order.arriveBy)
+        case .started: try txn.announce(DispatchEvent(.overrun, order), due: order.overrunAt ?? now)
+        case .cashDisputed: try txn.announce(DispatchEvent(.cashContested, order, by: entry.actor), due: now)
         default: break
         }
+        let reversal = txn.level >= .dispatchEvents ? stored.flatMap { OrderReversal(from: $0, to: order) } : nil
+        guard reversal != nil || entry.event.isAnnounced(at: txn.level) else { return }
+        let fact = OrderFact(order, entry, reversal: reversal)
+        try await txn.schedule(fact, inLine: order.id.rawValue, at: Home(namedBy: order.id), due: now)
     }
 }
 
@@ -166,7 +168,7 @@ extension Order.Event {
     /// Whether the order ends while its request goes on with another associate.
     var searchesAgain: Bool { self == .cancelled || self == .expired || self == .reassigned }
 
-    /// Whether the event gets an ``OrderFact``.
+    /// Whether the event gets an ``OrderFact`` even without an ``OrderReversal``.
     fileprivate func isAnnounced(at level: FeatureLevel) -> Bool {
         changesStatus || self == .cashOffered || self == .corrected || self == .cashDisputed && level >= .managedOrders
     }

@@ -75,6 +75,9 @@ extension Orders {
         var rows: [ExportValue] = []
         for case (let key, let entry?) in zip(keys, try await context.snapshot.entries(at: keys)) {
             let feedback = try Stored<OrderFeedback>(entry, at: key.bytes).record
+            guard let order = orders.first(where: { $0.id == feedback.order }), let party = order.party(context.user),
+                try await context.snapshot.shows(feedback, on: order, to: party)
+            else { continue }
             let rating: Int64? = feedback.rating.map { Int64($0) }
             rows.append([
                 "orderId": ExportValue(feedback.order), "rating": ExportValue(rating),

@@ -84,7 +84,7 @@ struct RefundBegun: Job {
                     NoticeArgument("amount", .money(refund.money)),
                     NoticeArgument("refund", .text(refund.id.description)),
                     NoticeArgument("time", .instant(refund.begun)),
-                ] + (refund.target == .wallet ? [.variant("wallet")] : []),
+                ] + (refund.target == .card ? [] : [.variant(refund.target == .cash ? "cash" : "wallet")]),
                 cause: .payment(of: refund.money.amount, byCard: refund.payment != nil)
             )
             return try await notifier.notify(message, run)
@@ -172,6 +172,31 @@ extension Notices {
             .french: .init(
                 "{amount} vous sont remboursés",
                 "L'argent est sur votre porte-monnaie."
+            ),
+        ]
+    )
+    .adding(
+        variant: "cash",
+        [
+            .english: .init(
+                "Your refund of {amount}",
+                "You paid in cash, so the helper or manager who took it will hand it back. If they do not, "
+                    + "contact the organization."
+            ),
+            .german: .init(
+                "Sie bekommen {amount} zurück",
+                "Sie haben bar bezahlt. Wer das Geld angenommen hat, gibt es Ihnen zurück. Andernfalls wenden "
+                    + "Sie sich an die Organisation."
+            ),
+            .spanish: .init(
+                "Se le devuelven {amount}",
+                "Pagó en efectivo, así que se lo devolverá el ayudante o responsable que lo cobró. Si no, "
+                    + "contacte con la organización."
+            ),
+            .french: .init(
+                "{amount} vous sont remboursés",
+                "Vous avez payé en espèces : la personne qui les a encaissées vous les rendra. À défaut, "
+                    + "contactez l'organisation."
             ),
         ]
     )

@@ -1,91 +1,7 @@
 internal import DomainCore
 internal import DomainNotifications
-internal import KVStore
 
-/// Notifies an associate of an offer, or a requester of the state of their search.
-struct MatchingNotification: Job {
-    static let kind = JobKind(212, "matching-notification")
-
-    enum Content: UInt64, Hashable {
-        case offer = 1
-        case searching = 2
-        case unserved = 3
-    }
-
-    let content: Content
-    let request: DispatchRequestID
-    let revision: UInt64
-    let user: UserID
-    let offer: DispatchOfferID?
-    var subject: UInt64 { request.rawValue }
-    var unknownFields = UnknownFields()
-
-    init(_ content: Content, _ request: DispatchRequest) {
-        self.content = content
-        self.request = request.id
-        revision = request.revision
-        user = request.openOffer?.associate ?? request.requester
-        offer = request.openOffer?.id
-    }
-
-    init(from reader: inout RecordReader) throws(RecordError) {
-        content = try reader.choice(1)
-        request = try reader.id(2)
-        revision = try reader.number(3)
-        user = try reader.id(4)
-        offer = try reader.id(ifPresent: 5)
-    }
-
-    func write(to writer: inout RecordWriter) {
-        writer.choice(1, content)
-        writer.id(2, request)
-        writer.number(3, revision)
-        writer.id(4, user)
-        writer.id(5, offer)
-    }
-
-    static func handler(_ notifier: Notifier) -> JobHandler {
-        JobHandler.commit(Self.self) { job, run in
-            guard let message = try await job.message(run.snapshot) else { return { _ in } }
-            return try await notifier.notify(message, run)
-        }
-    }
-
-    /// Returns nil for an offer that has ended.
-    private func message(_ snapshot: Snapshot) async throws -> Notifier.Message? {
-        guard let terms = try await snapshot.dispatchRequest(request)?.record.terms else {
-            throw RecordError("request \(request) is missing")
-        }
-        if let offer {
-            guard let found = try await snapshot.dispatchOffer(offer, to: user),
-                found.status(at: snapshot.timestamp.instant) == .open,
-                let cause = try await snapshot.engagement(of: user, in: terms.organization)?.mailCause(in: snapshot)
-            else { return nil }
-            let facts = [
-                NoticeArgument("service", .text(found.serviceName)), NoticeArgument("zone", .text(found.zone)),
-                NoticeArgument("meters", .text(String(found.distanceMeters))),
-                NoticeArgument("earnings", .money(Money(found.estimate.earnings, found.estimate.currency))),
-                NoticeArgument("expiresAt", .instant(found.expiresAt)),
-            ]
-            let about = NoticeSubject("offer", offer.rawValue)
-            return Notifier.Message(
-                user: user,
-                notice: MatchingNotices.offer,
-                subject: about,
-                facts: facts,
-                cause: cause
-            )
-        }
-        return Notifier.Message(
-            user: user,
-            notice: content == .searching ? MatchingNotices.searching : MatchingNotices.unserved,
-            subject: NoticeSubject("dispatch-request", request.rawValue),
-            facts: [NoticeArgument("service", .text(terms.serviceName))],
-            cause: .recipient
-        )
-    }
-}
-
+/// The notifications about a search.
 enum MatchingNotices {
     static let all = [offer, searching, unserved]
 
@@ -140,6 +56,28 @@ enum MatchingNotices {
         ]
     )
     .exempt(.recipient)
+    .adding(
+        variant: "reopened",
+        [
+            .english: .linked(
+                "We are looking for a helper again: {service}",
+                "The organization has taken up your request. If you no longer need help, cancel it."
+            ),
+            .german: .linked(
+                "Wir suchen wieder eine Hilfe: {service}",
+                "Die Organisation hat Ihre Anfrage aufgegriffen. Wenn Sie keine Hilfe mehr brauchen, stornieren "
+                    + "Sie sie."
+            ),
+            .spanish: .linked(
+                "Volvemos a buscar un ayudante: {service}",
+                "La organización ha retomado su solicitud. Si ya no necesita ayuda, cancélela."
+            ),
+            .french: .linked(
+                "Nous cherchons de nouveau une aide : {service}",
+                "L'organisation a repris votre demande. Si vous n'avez plus besoin d'aide, annulez-la."
+            ),
+        ]
+    )
 
     static let unserved = Notice(
         212,

@@ -8,31 +8,27 @@ enum OrderNotices {
     /// After this time, a notice that asks for action on the spot is no longer sent to a phone.
     private static let urgency = Duration.seconds(30 * 60)
 
-    static func words(_ title: String, _ text: String) -> Notice.Translation {
-        Notice.Translation(title, text, mail: text + "\n\n{link}")
-    }
-
     static let accepted = Notice(
         217,
         "order-accepted",
         .orders,
         [
-            .english: words(
+            .english: .linked(
                 "A helper is on the way: {service}",
                 "The helper should be there by {time}. When you meet, give them the code from the order's "
                     + "page."
             ),
-            .german: words(
+            .german: .linked(
                 "Hilfe ist unterwegs: {service}",
                 "Ihre Hilfe sollte bis {time} da sein. Nennen Sie ihr beim Treffen den Code von der Seite des"
                     + " Auftrags."
             ),
-            .spanish: words(
+            .spanish: .linked(
                 "Su ayudante está en camino: {service}",
                 "Debería llegar antes del {time}. Cuando se encuentren, dele el código de la página del "
                     + "pedido."
             ),
-            .french: words(
+            .french: .linked(
                 "Votre aide est en route : {service}",
                 "Votre aide devrait arriver avant le {time}. À son arrivée, donnez-lui le code qui figure sur"
                     + " la page de la commande."
@@ -46,19 +42,19 @@ enum OrderNotices {
         "order-arrived",
         .orders,
         [
-            .english: words(
+            .english: .linked(
                 "Your helper has arrived: {service}",
                 "Give them the code from the order's page, so that the work can start."
             ),
-            .german: words(
+            .german: .linked(
                 "Ihre Hilfe ist da: {service}",
                 "Nennen Sie ihr den Code von der Seite des Auftrags, damit die Arbeit beginnen kann."
             ),
-            .spanish: words(
+            .spanish: .linked(
                 "Su ayudante ha llegado: {service}",
                 "Dele el código de la página del pedido para que pueda empezar el trabajo."
             ),
-            .french: words(
+            .french: .linked(
                 "Votre aide est sur place : {service}",
                 "Donnez-lui le code qui figure sur la page de la commande pour que le travail commence."
             ),
@@ -71,19 +67,19 @@ enum OrderNotices {
         "order-started",
         .orders,
         [
-            .english: words(
+            .english: .linked(
                 "The work has started: {service}",
                 "The time counts from {time}. You or the helper can stop it."
             ),
-            .german: words(
+            .german: .linked(
                 "Die Arbeit hat begonnen: {service}",
                 "Die Zeit läuft seit {time}. Sie oder Ihre Hilfe können sie anhalten."
             ),
-            .spanish: words(
+            .spanish: .linked(
                 "El trabajo ha empezado: {service}",
                 "El tiempo cuenta desde el {time}. Usted o su ayudante pueden detenerlo."
             ),
-            .french: words(
+            .french: .linked(
                 "Le travail a commencé : {service}",
                 "Le temps est compté depuis le {time}. Vous ou votre aide pouvez l'arrêter."
             ),
@@ -96,43 +92,58 @@ enum OrderNotices {
         "order-cancelled",
         .orders,
         [
-            .english: words(
+            .english: .linked(
                 "Your order is cancelled: {service}",
                 "You are no longer needed there, and are free for the next offer."
             ),
-            .german: words(
+            .german: .linked(
                 "Ihr Auftrag ist storniert: {service}",
                 "Sie werden dort nicht mehr gebraucht und sind frei für das nächste Angebot."
             ),
-            .spanish: words(
+            .spanish: .linked(
                 "Su pedido se ha cancelado: {service}",
                 "Ya no le necesitan allí y queda libre para la siguiente oferta."
             ),
-            .french: words(
+            .french: .linked(
                 "Votre commande est annulée : {service}",
                 "Votre présence n'est plus nécessaire, et vous êtes libre pour la prochaine offre."
             ),
         ]
     )
     .exempt(.recipient).urgent(for: urgency)
+    .adding(
+        variant: "assignment",
+        [
+            .english: .linked("You are no longer expected: {service}", "The request for {time} is no longer yours."),
+            .german: .linked(
+                "Sie werden nicht mehr erwartet: {service}",
+                "Die Anfrage für {time} liegt nicht mehr bei Ihnen."
+            ),
+            .spanish: .linked("Ya no le esperan: {service}", "La solicitud para el {time} ya no le corresponde."),
+            .french: .linked("On ne vous attend plus : {service}", "La demande du {time} ne vous est plus attribuée."),
+        ]
+    )
 
     static let withdrawn = Notice(
         199,
         "order-withdrawn",
         .orders,
         [
-            .english: words(
+            .english: .linked(
                 "Your request was cancelled: {service}",
-                "No other helper will be sent, and you pay nothing."
+                "No helper will be sent, and you pay nothing."
             ),
-            .german: words(
+            .german: .linked(
                 "Ihre Anfrage wurde storniert: {service}",
-                "Es kommt keine andere Hilfe, und Sie zahlen nichts."
+                "Es kommt keine Hilfe, und Sie zahlen nichts."
             ),
-            .spanish: words("Se ha cancelado su solicitud: {service}", "No se enviará otro ayudante y no pagará nada."),
-            .french: words(
+            .spanish: .linked(
+                "Se ha cancelado su solicitud: {service}",
+                "No se enviará ningún ayudante y no pagará nada."
+            ),
+            .french: .linked(
                 "Votre demande a été annulée : {service}",
-                "Aucun autre intervenant ne viendra, et vous ne payez rien."
+                "Aucun intervenant ne viendra, et vous ne payez rien."
             ),
         ]
     )
@@ -143,20 +154,20 @@ enum OrderNotices {
         "order-cash",
         .orders,
         [
-            .english: words(
+            .english: .linked(
                 "Collect {amount} in cash: {service}",
                 "The requester pays cash. Confirm on the order's page whether you have received it."
             ),
-            .german: words(
+            .german: .linked(
                 "Kassieren Sie {amount} in bar: {service}",
                 "Der Auftrag wird bar bezahlt. Bestätigen Sie auf der Seite des Auftrags, ob Sie das Geld "
                     + "erhalten haben."
             ),
-            .spanish: words(
+            .spanish: .linked(
                 "Cobre {amount} en efectivo: {service}",
                 "El pedido se paga en efectivo. Confirme en la página del pedido si lo ha recibido."
             ),
-            .french: words(
+            .french: .linked(
                 "Encaissez {amount} en espèces : {service}",
                 "La commande est réglée en espèces. Confirmez sur sa page si vous les avez reçues."
             ),
@@ -169,44 +180,66 @@ enum OrderNotices {
         "order-cash-disputed",
         .orders,
         [
-            .english: words(
+            .english: .linked(
                 "Your cash payment was not confirmed: {service}",
                 "The bill of {amount} is still open. The order's page says what happens next."
             ),
-            .german: words(
+            .german: .linked(
                 "Ihre Barzahlung wurde nicht bestätigt: {service}",
                 "Der Betrag von {amount} ist noch offen. Wie es weitergeht, steht auf der Seite des Auftrags."
             ),
-            .spanish: words(
+            .spanish: .linked(
                 "No se ha confirmado su pago en efectivo: {service}",
                 "La cuenta de {amount} sigue pendiente. La página del pedido indica los pasos siguientes."
             ),
-            .french: words(
+            .french: .linked(
                 "Votre paiement en espèces n'a pas été confirmé : {service}",
                 "Le montant de {amount} reste dû. La page de la commande indique la suite."
             ),
         ]
     )
     .exempt(.recipient)
+    .adding(
+        variant: "associate",
+        [
+            .english: .linked(
+                "No cash payment is recorded: {service}",
+                "A manager has noted that no cash was received. The bill of {amount} is still open."
+            ),
+            .german: .linked(
+                "Es ist keine Barzahlung erfasst: {service}",
+                "Die Organisation hat vermerkt, dass kein Bargeld einging. Der Betrag von {amount} ist noch "
+                    + "offen."
+            ),
+            .spanish: .linked(
+                "No consta ningún pago en efectivo: {service}",
+                "La organización ha anotado que no se recibió efectivo. La cuenta de {amount} sigue pendiente."
+            ),
+            .french: .linked(
+                "Aucun paiement en espèces n'est enregistré : {service}",
+                "L'organisation a noté que rien n'a été reçu. Le montant de {amount} reste dû."
+            ),
+        ]
+    )
 
     static let bill = Notice(
         222,
         "order-bill",
         .orders,
         [
-            .english: words(
+            .english: .linked(
                 "The bill is {amount}: {service}",
                 "{event} The order's page has the details and the payment."
             ),
-            .german: words(
+            .german: .linked(
                 "Zu zahlen sind {amount}: {service}",
                 "{event} Einzelheiten und Zahlung finden Sie auf der Seite des Auftrags."
             ),
-            .spanish: words(
+            .spanish: .linked(
                 "La cuenta es de {amount}: {service}",
                 "{event} Los detalles y el pago están en la página del pedido."
             ),
-            .french: words(
+            .french: .linked(
                 "Le montant est de {amount} : {service}",
                 "{event} Le détail et le paiement se trouvent sur la page de la commande."
             ),
@@ -219,25 +252,67 @@ enum OrderNotices {
         "order-closed",
         .orders,
         [
-            .english: words(
+            .english: .linked(
                 "The order is closed: {service}",
                 "{event} How was it? Please rate it within 30 days."
             ),
-            .german: words(
+            .german: .linked(
                 "Der Auftrag ist abgeschlossen: {service}",
                 "{event} Wie war es? Bitte geben Sie dort innerhalb von 30 Tagen Ihre Bewertung ab."
             ),
-            .spanish: words(
+            .spanish: .linked(
                 "El pedido está cerrado: {service}",
                 "{event} ¿Qué tal fue? Deje allí su valoración en un plazo de 30 días."
             ),
-            .french: words(
+            .french: .linked(
                 "La commande est clôturée : {service}",
                 "{event} Comment cela s'est-il passé ? Merci d'y laisser votre note sous 30 jours."
             ),
         ]
     )
-    .exempt(.recipient).translating("event", settlements)
+    .exempt(.recipient, .cardPayment).translating("event", settlements)
+    .adding(
+        variant: "free",
+        [
+            .english: .linked(
+                "The order is closed: {service}",
+                "There is nothing to pay. How was it? Please rate it within 30 days."
+            ),
+            .german: .linked(
+                "Der Auftrag ist abgeschlossen: {service}",
+                "Es ist nichts zu zahlen. Wie war es? Bitte bewerten Sie ihn innerhalb von 30 Tagen."
+            ),
+            .spanish: .linked(
+                "El pedido está cerrado: {service}",
+                "No hay nada que pagar. ¿Qué tal fue? Valórelo en un plazo de 30 días."
+            ),
+            .french: .linked(
+                "La commande est clôturée : {service}",
+                "Il n'y a rien à payer. Comment cela s'est-il passé ? Merci de la noter sous 30 jours."
+            ),
+        ]
+    )
+    .adding(
+        variant: "missed",
+        [
+            .english: .linked(
+                "The order is closed: {service}",
+                "The helper met nobody at the place. There is nothing to pay."
+            ),
+            .german: .linked(
+                "Der Auftrag ist abgeschlossen: {service}",
+                "Die Hilfe hat am Ort niemanden angetroffen. Es ist nichts zu zahlen."
+            ),
+            .spanish: .linked(
+                "El pedido está cerrado: {service}",
+                "El ayudante no encontró a nadie en el lugar. No hay nada que pagar."
+            ),
+            .french: .linked(
+                "La commande est clôturée : {service}",
+                "L'aide n'a trouvé personne sur place. Il n'y a rien à payer."
+            ),
+        ]
+    )
 
     private static let reasons: [String: [Language: String]] = [
         Order.Event.stopped.name: [

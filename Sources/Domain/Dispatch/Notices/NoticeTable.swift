@@ -1,0 +1,119 @@
+internal import DomainCore
+internal import DomainNotifications
+internal import KVStore
+
+/// Maps each event of dispatch to its recipients and their notices.
+///
+/// Each ending and each movement of money reaches every party who did not cause it. Payments sends the notices that
+/// all sales share: the payer's about a refund or a declined card, and those about payouts and settled debts.
+enum NoticeTable {
+    private typealias Row = NoticeRow
+
+    static func rows(for context: EventContext) -> [NoticeRow] { allRows(for: context).filter(\.applies) }
+
+    private static func allRows(for context: EventContext) -> [Row] {
+        let (request, order) = (context.request, context.order)
+        let needsManagers = request?.status != .cancelled && !context.isBarred
+        return switch context.event.kind {
+        case .booked: [Row(.managers, ManagerNotices.booked, if: needsManagers)]
+        case .offered: [Row(.associate, MatchingNotices.offer, .omitsMail, if: context.openOffer != nil)]
+        case .searchResumed: [Row(.requester, MatchingNotices.searching)]
+        case .reopened: [Row(.requester, MatchingNotices.searching, variant: "reopened")]
+        case .unserved:
+            [Row(.requester, MatchingNotices.unserved), Row(.managers, ManagerNotices.unserved, if: needsManagers)]
+        case .requestCancelled:
+            [
+                // An order's own change notifies its parties. Otherwise only the requester's erasure has no actor.
+                Row(.requester, OrderNotices.withdrawn, if: request?.order == nil && context.event.actor != nil),
+                Row(.managers, ManagerNotices.cancelled, if: request?.details.startsAt != nil && !context.isBarred),
+            ]
+
+        case .assignmentOffered: [Row(.associate, AssignmentNotices.offered, if: context.awaitsAnswer)]
+        case .assignmentAccepted:
+            [Row(.requester, AssignmentNotices.confirmed), Row(.managers, AssignmentNotices.taken)]
+        case .assignmentDeclined: [Row(.managers, AssignmentNotices.declined)]
+        case .assignmentExpired:
+            [
+                Row(.associate, OrderNotices.cancelled, variant: "assignment"),
+                Row(.managers, AssignmentNotices.declined),
+            ]
+        case .assignmentWithdrawn:
+            [
+                Row(.associate, OrderNotices.cancelled, variant: "assignment"),
+                Row(.requester, MatchingNotices.searching),
+                Row(.managers, AssignmentNotices.declined),
+            ]
+        case .assignmentRevoked: [Row(.associate, OrderNotices.cancelled, variant: "assignment")]
+        case .assignmentDue: [Row(.associate, AssignmentNotices.due)]
+
+        case .orderChanged: rowsOfChange(context)
+        case .late: [Row(.managers, ManagerNotices.late, if: order?.status == .accepted)]
+        case .overrun: [Row(.managers, ManagerNotices.overrun, if: order?.wasLeftRunning == true)]
+        case .cashContested:
+            [Row(.managers, ManagerNotices.cashDisputed, if: order?.billing.payment?.status == .disputed)]
+        case .overdue: [Row(.requester, MoneyNotices.reminder, if: order?.status.isFinal == false)]
+        case .complaint: [Row(.managers, ManagerNotices.complaint)]
+
+        case .engaged: [Row(.associate, EngagementNotices.engaged, if: context.isEngaged && !context.isBarred)]
+        case .dismissed: [Row(.associate, EngagementNotices.removed, if: !context.isEngaged)]
+        case .left: [Row(.managers, EngagementNotices.left)]
+        case .wentOffline: [Row(.associate, EngagementNotices.offline)]
+        }
+    }
+
+    private static func rowsOfChange(_ context: EventContext) -> [Row] {
+        guard let order = context.order, let change = context.event.change else { return [] }
+        let isFree = order.bill.total == 0
+        let bills = [
+            Row(.requester, OrderNotices.bill, .includesActor, if: !isFree),
+            Row(.associate, OrderNotices.bill, .includesActor, .omitsMail, if: !isFree),
+        ]
+        let closing = !isFree ? nil : order.outcome == .noShow ? "missed" : "free"
+        let holdsCash = order.billing.payment?.method == .cash && order.billing.cashGuarantor == nil
+        let isUndone = (context.event.reversal?.amount ?? 0) < 0
+        return switch change.event {
+        case .accepted: [Row(.requester, OrderNotices.accepted)]
+        case .arrived: [Row(.requester, OrderNotices.arrived, .omitsMail)]
+        case .started: [Row(.requester, OrderNotices.started, .omitsMail)]
+        case .stopped, .noShow, .corrected: bills
+        // The requester gets the request's event, `searchResumed` or `unserved`.
+        case .cancelled, .expired, .reassigned: [Row(.associate, OrderNotices.cancelled)]
+        case .requestCancelled:
+            [
+                Row(.associate, OrderNotices.cancelled),
+                Row(.requester, OrderNotices.withdrawn, if: context.level >= .managedOrders),
+            ]
+        case .requestCancelledWithFee: [Row(.associate, OrderNotices.cancelled)] + bills
+        case .cashOffered: [Row(.associate, OrderNotices.cash)]
+        case .cashDisputed:
+            [
+                Row(.requester, OrderNotices.cashDisputed),
+                Row(.associate, OrderNotices.cashDisputed, variant: "associate"),
+            ]
+        case .paid, .paymentSucceeded, .waived:
+            [
+                Row(.requester, OrderNotices.closed, .includesActor, variant: closing),
+                Row(.associate, OrderNotices.closed, .includesActor, variant: closing),
+            ]
+        case .refunded:
+            [
+                Row(.associate, MoneyNotices.refunded, variant: holdsCash ? "cash" : nil),
+                Row(.guarantor, MoneyNotices.refunded, variant: "cash"),
+                Row(.managers, MoneyNotices.sellerRefunded),
+            ]
+        case .disputeChanged:
+            [
+                // The requester has asked their bank for the chargeback, but not for its end.
+                Row(.requester, MoneyNotices.chargeback, variant: "payer", if: isUndone),
+                Row(.associate, MoneyNotices.chargeback, variant: isUndone ? "undone" : nil),
+                Row(.managers, MoneyNotices.sellerChargeback, variant: isUndone ? "undone" : nil),
+            ]
+        case .paymentBegan, .paymentDeclined, .released, .archived: []
+        }
+    }
+}
+
+extension Order {
+    /// Whether nobody has stopped the work, and its bill can still be lowered.
+    fileprivate var wasLeftRunning: Bool { status == .started || status == .unpaid && endedAt == stopAt }
+}

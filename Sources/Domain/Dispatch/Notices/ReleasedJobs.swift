@@ -1,0 +1,133 @@
+internal import DomainCore
+internal import KVStore
+
+/// The encodings of a ``DispatchEvent`` up to feature level 6. They are written until the upgrade is finished, and
+/// read for ever.
+enum ReleasedJobs {
+    static func schedule(_ event: DispatchEvent, due: Instant, in txn: Transaction) throws(TransactionError) {
+        if let job = ForManagers(event), txn.level >= .managedOrders { try txn.schedule(job, at: event.home, due: due) }
+        if let job = ForParty(event) { try txn.schedule(job, at: Home(of: job.user), due: due) }
+        if let job = ForEngaged(event) { try txn.schedule(job, at: event.home, due: due) }
+    }
+
+    static func handlers(_ notifier: DispatchNotifier) -> [JobHandler] {
+        [
+            JobHandler.commit(ForManagers.self) { try await notifier.notify($0.event, $1) },
+            JobHandler.commit(ForParty.self) { try await notifier.notify($0.event, $1) },
+            JobHandler.commit(ForEngaged.self) { try await notifier.notify($0.event, $1) },
+        ]
+    }
+
+    /// A dispatch event for an organization's managers, up to feature level 6.
+    struct ForManagers: Job {
+        static let kind = JobKind(192, "dispatch-manager-alert")
+        private static let numbers: [DispatchEvent.Kind: UInt64] = [
+            .booked: 1, .unserved: 2, .late: 3, .overrun: 4, .cashContested: 5,
+        ]
+
+        private(set) var event: DispatchEvent
+        var subject: UInt64 { event.subject }
+        var revision: UInt64 { event.sequence }
+        var unknownFields = UnknownFields()
+
+        init?(_ event: DispatchEvent) {
+            guard Self.numbers[event.kind] != nil else { return nil }
+            self.event = event
+        }
+
+        init(from reader: inout RecordReader) throws(RecordError) {
+            let kind = try reader.eventKind(1, among: Self.numbers)
+            let request: DispatchRequestID = try reader.id(2)
+            let order: OrderID? = try reader.id(ifPresent: 3)
+            event = DispatchEvent(kind, subject: order?.rawValue ?? request.rawValue, sequence: try reader.number(4))
+            (event.request, event.order, event.audience) = (request, order, .managers)
+            event.lastManager = try reader.id(ifPresent: 5)
+        }
+
+        func write(to writer: inout RecordWriter) {
+            writer.number(1, Self.numbers[event.kind])
+            writer.id(2, event.request)
+            writer.id(3, event.order)
+            writer.number(4, event.sequence)
+            writer.id(5, event.lastManager)
+        }
+    }
+
+    /// A dispatch event for a requester or for the associate of an offer, up to feature level 6.
+    struct ForParty: Job {
+        static let kind = JobKind(212, "matching-notification")
+        private static let numbers: [DispatchEvent.Kind: UInt64] = [.offered: 1, .searchResumed: 2, .unserved: 3]
+
+        private(set) var event: DispatchEvent
+        let user: UserID
+        var subject: UInt64 { event.subject }
+        var revision: UInt64 { event.sequence }
+        var unknownFields = UnknownFields()
+
+        init?(_ event: DispatchEvent) {
+            guard Self.numbers[event.kind] != nil, event.audience != .managers,
+                let user = event.kind == .offered ? event.associate : event.requester
+            else { return nil }
+            (self.event, self.user) = (event, user)
+        }
+
+        init(from reader: inout RecordReader) throws(RecordError) {
+            let kind = try reader.eventKind(1, among: Self.numbers)
+            let request: DispatchRequestID = try reader.id(2)
+            event = DispatchEvent(kind, subject: request.rawValue, sequence: try reader.number(3))
+            user = try reader.id(4)
+            (event.request, event.associate, event.audience) = (request, kind == .offered ? user : nil, .parties)
+            event.offer = try reader.id(ifPresent: 5)
+        }
+
+        func write(to writer: inout RecordWriter) {
+            writer.number(1, Self.numbers[event.kind])
+            writer.id(2, event.request)
+            writer.number(3, event.sequence)
+            writer.id(4, user)
+            writer.id(5, event.offer)
+        }
+    }
+
+    /// A dispatch event for a user whom an organization has engaged, up to feature level 6.
+    struct ForEngaged: Job {
+        static let kind = JobKind(213, "engagement-notification")
+
+        private(set) var event: DispatchEvent
+        private let user: UserID
+        var subject: UInt64 { user.rawValue }
+        var revision: UInt64 { event.sequence }
+        var unknownFields = UnknownFields()
+
+        init?(_ event: DispatchEvent) {
+            guard event.kind == .engaged, let user = event.associate else { return nil }
+            (self.event, self.user) = (event, user)
+        }
+
+        init(from reader: inout RecordReader) throws(RecordError) {
+            user = try reader.id(1)
+            let organization: OrganizationID = try reader.id(2)
+            event = DispatchEvent(.engaged, subject: organization.rawValue, sequence: try reader.number(3))
+            event.associate = user
+        }
+
+        func write(to writer: inout RecordWriter) {
+            writer.id(1, user)
+            writer.id(2, OrganizationID(event.subject))
+            writer.number(3, event.sequence)
+        }
+    }
+}
+
+extension RecordReader {
+    fileprivate mutating func eventKind(
+        _ field: Int,
+        among numbers: [DispatchEvent.Kind: UInt64]
+    ) throws(RecordError) -> DispatchEvent.Kind {
+        let stored = try number(field)
+        guard let kind = numbers.first(where: { $0.value == stored })?.key else {
+            throw RecordError("field \(field) is not a known event")
+        }
+        return kind
+    }
+}

@@ -1,0 +1,48 @@
+internal import DomainCore
+internal import KVStore
+
+/// An unpaid order gets one reminder, and is not archived until it is closed.
+extension Order {
+    /// It is stored, because nodes of every feature level must derive the same timer from a record.
+    enum Reminder: UInt64, Hashable, Sendable {
+        case pending = 1
+        case done = 2
+    }
+
+    private static let reminderDelay = Duration.seconds(86_400)
+
+    fileprivate var isDebt: Bool { status == .unpaid || status == .processing }
+
+    /// Nil while the gateway decides on a payment.
+    var remindAt: Instant? {
+        reminder == .pending && status == .unpaid ? paymentDueAt?.advanced(by: Self.reminderDelay) : nil
+    }
+
+    var archiveAt: Instant? {
+        if isArchived || reminder != nil && isDebt { return nil }
+        return (reminder == .done ? closedAt : endedAt)?.advanced(by: OrderLimits.archiveAfter)
+    }
+
+    /// Plans the reminder of a debt that has none. One whose time has passed is left out, so an upgrade mails nobody.
+    mutating func trackDebt(at now: Instant) {
+        guard isDebt, reminder == nil, let due = paymentDueAt?.advanced(by: Self.reminderDelay) else { return }
+        (reminder, isArchived) = (due > now ? .pending : .done, false)
+    }
+
+    /// Tracks the debts of earlier feature levels, which brings back those that were archived.
+    static let debtScan = BackfillScan(Backfill("unpaid-orders", since: .dispatchEvents), over: table) {
+        rows,
+        _,
+        database in
+        for row in rows {
+            let seen = try Stored<Order>(row.entry, at: row.key).record
+            guard seen.isDebt, seen.reminder == nil else { continue }
+            _ = try await database.transact { txn in
+                guard let old = try await txn.order(seen.id)?.record else { return }
+                var order = old
+                order.trackDebt(at: try await txn.now())
+                try await txn.save(order, replacing: old)
+            }
+        }
+    }
+}
