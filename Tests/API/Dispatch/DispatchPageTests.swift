@@ -7,45 +7,6 @@ import Testing
 @testable import API
 @testable import APITestSupport
 
-extension DispatchAPI {
-    fileprivate func browser(_ name: String, password: String? = nil) async throws -> Browser {
-        let browser = Browser(client.client)
-        let fields = ["username": name, "password": password ?? "password of \(name)"]
-        _ = try await browser.send(browser.open("/sign-in").form(), fields)
-        return browser
-    }
-
-    fileprivate var scene: String { organization.replacing("/v1/organizations", with: "/dispatch") }
-
-    /// Returns the page of an order that costs 15.00.
-    fileprivate func billPage() async throws -> String {
-        String(try await finishedOrder(service()).dropFirst("/v1".count))
-    }
-}
-
-extension Browser {
-    /// Opens a page, and submits the form that has a step.
-    fileprivate func take(_ step: String, on path: String, _ typed: [String: String] = [:]) async throws -> Window {
-        let page = try await open(path)
-        let found = page.html.matches(of: #/<form([^>]*)>(.*?)</form>/#.dotMatchesNewlines())
-            .first { $0.2.contains("name=\"step\" value=\"\(step)\"") }
-        let form = try #require(found.map { WebForm(head: String($0.1), body: String($0.2), on: path) }, "\(page.text)")
-        return try await send(form, typed.merging(["step": step]) { $1 })
-    }
-
-    fileprivate func follow(_ text: String, on page: Window) async throws -> Window {
-        let link = page.html.matches(of: #/<a [^>]*href="([^"]*)"[^>]*>(.*?)</a>/#).first { $0.2.contains(text) }
-        return try await open(Self.unescaped(String(try #require(link?.1, "\(page.text)"))))
-    }
-}
-
-extension Browser.Window {
-    fileprivate func shows(_ texts: String..., at location: SourceLocation = #_sourceLocation) {
-        let shown = text
-        for text in texts { #expect(shown.contains(text), "\(text)", sourceLocation: location) }
-    }
-}
-
 /// The pages of dispatch, in a browser without scripts.
 @Suite struct DispatchPageTests {
     @Test func anOrderGoesFromTheSearchToTheRating() async throws {
@@ -135,7 +96,9 @@ extension Browser.Window {
             try await api.pass(seconds: 601)
             let unserved = try await rita.open(waiting.address)
             unserved.shows("No helper is available", "We asked one helper")
-            expect(try await rita.follow("Ask again", on: unserved).form().fields["address"] == "9 Mill Lane")
+            let again = try await rita.follow("Ask again", on: unserved)
+            expect(try again.form().fields["address"] == "9 Mill Lane" && !again.address.contains("Mill"))
+            expect(try await alan.open(again.address).status == 404)
             try await alan.open("/associate").shows("until you share your position")
             try await alan.take("position", on: "/associate", ["place": "47.001 8"]).shows("Waiting for an offer")
             try await alan.take("offline", on: "/associate").shows("You are offline")

@@ -11,6 +11,16 @@ import Testing
 @testable import APIKit
 @testable import APITestSupport
 
+extension RawConnection.Conversation {
+    fileprivate mutating func receive(containing text: String) async throws {
+        while !received.contains(text) {
+            let before = received
+            try await receiveSome()
+            try #require(received != before, "the feed ended: \(before)")
+        }
+    }
+}
+
 @Suite struct DispatchFeedTests {
     @Test func theFeedSendsTheStateAtOnceAndAfterEachChange() async throws {
         try await DispatchAPI.run(.live) { api in
@@ -18,21 +28,32 @@ import Testing
             try await RawConnection.with(port: try #require(api.client.port)) { connection in
                 let headers = "Host: a\r\nAuthorization: \(api.alan.authorization)"
                 try await connection.send("GET /v1/associates/me/feed HTTP/1.1\r\n\(headers)\r\n\r\n")
-                let steps: [(expected: String, then: () async throws -> Void)] = [
-                    (#""offer":null,"order":null"#, { try await api.request(service) }),
-                    (#""status":"open""#, { try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan) }),
-                    (#""status":"accepted""#, { try await api.pass(seconds: 121) }), (#""reachable":false"#, {}),
-                ]
-                var received = ""
-                for step in steps {
-                    while !received.contains(step.expected) {
-                        let before = received
-                        try await connection.receiveSome()
-                        received = try await connection.receive(until: "")
-                        try #require(received != before, "the feed ended: \(received)")
-                    }
-                    try await step.then()
-                }
+                try await connection.receive(containing: #""offer":null,"order":null"#)
+                try await api.request(service)
+                try await connection.receive(containing: #""status":"open""#)
+                try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan)
+                try await connection.receive(containing: #""status":"accepted""#)
+                try await api.pass(seconds: 121)
+                try await connection.receive(containing: #""reachable":false"#)
+            }
+        }
+    }
+
+    @Test func aReleasedAssociatesPageFollowsOffersAndTheOrderInItsLanguage() async throws {
+        try await DispatchAPI.run(.live) { api in
+            let service = try await api.service()
+            let (order, alan) = (try await api.closedOrder(service), Browser(api.client.client))
+            _ = try await alan.send(alan.open("/sign-in").form(), ["username": "alan", "password": "password of alan"])
+            let page = try await alan.open(String(order.dropFirst("/v1".count)))
+            let feed = try #require(page.html.firstMatch(of: #/data-feed="([^"]*)"/#)?.1)
+            let headers = "Host: a\r\nAccept-Language: de\r\nCookie: gala=\(try #require(alan.session))"
+            try await RawConnection.with(port: try #require(api.client.port)) { connection in
+                try await connection.send("GET \(feed) HTTP/1.1\r\n\(headers)\r\n\r\n")
+                try await connection.receive(containing: "Rechnung")
+                try await api.request(service)
+                try await connection.receive(containing: "Sie haben ein neues Angebot")
+                try await api.post(order + "/refunds", as: api.mia, "{}")
+                try await connection.receive(containing: "event: go")
             }
         }
     }

@@ -128,6 +128,8 @@ struct AskPages: PageGroup {
         let minutes: Int
         let zone: String
         let address: LabelledField
+        /// Nil until the cluster can store the number.
+        let phone: LabelledField?
         let extras: [LabelledField]
         let events: [KeyedOption]
         let areExtrasOpen: Bool
@@ -151,6 +153,10 @@ struct AskPages: PageGroup {
             let lead = tr("“\(service.details.name)” is not offered at \(place).")
             return ResultView(.off, tr("Not offered at this location"), lead, [.init(back, tr("See the services there"))])
                 .page()
+        }
+        guard !service.details.isPaused else {
+            let lead = tr("“\(service.details.name)” takes no requests at the moment. Please try again later.")
+            return ResultView(.off, tr("This service is paused"), lead, [.init(back, tr("See other services"))]).page()
         }
         form.suggest("now", for: "when")
         let offered = RequestTerms(service, in: zone, commissionBasisPoints: 0)
@@ -178,6 +184,7 @@ struct AskPages: PageGroup {
                 hint: tr("Street, floor, the name on the bell"),
                 in: form
             ),
+            phone: try await phoneField(in: form, of: call.user()),
             extras: extras,
             events: try await events(of: call.actor()).map {
                 KeyedOption("\($0.id)", $0.details.name, chosen: form.text("eventId"))
@@ -190,10 +197,19 @@ struct AskPages: PageGroup {
         return .page("helpers-ask", view, title: service.details.name, form: form)
     }
 
+    private func phoneField(in form: Form, of user: UserID) async throws -> LabelledField? {
+        guard database.level >= .dispatchBoard else { return nil }
+        var form = form
+        form.suggest(try await platform.notifications.inbox.preferences(of: user).chosen.phone, for: "contactPhone")
+        let hint = tr("With the country code. The helper and their managers see it only while the order runs.")
+        return LabelledField("contactPhone", tr("Phone (optional)"), hint: hint, mode: "tel", in: form)
+    }
+
     private static func suggest(_ details: RequestDetails, in form: inout Form) {
         form.suggest(details.place?.description, for: "place")
         form.suggest(details.minutes?.description, for: "minutes")
         form.suggest(details.address, for: "address")
+        form.suggest(details.contactPhone, for: "contactPhone")
         form.suggest(details.note, for: "note")
         form.suggest(details.recipient, for: "recipient")
         form.suggest(details.skills.joined(separator: ", "), for: "skills")
@@ -248,6 +264,7 @@ struct AskPages: PageGroup {
         var details = RequestDetails(place: place)
         details.minutes = Self.minutes(&form)
         details.address = form.optional("address", tr("Address"), .text(MatchingLimits.addressCharacters))
+        details.contactPhone = form.optional("contactPhone", tr("Phone"), .phone)?.number
         details.note = form.optional("note", tr("Note"), PastedTextRule(MatchingLimits.noteCharacters))
         details.recipient = form.optional("recipient", tr("Who needs the help"), .text(MatchingLimits.nameCharacters))
         details.skills = form.skills("skills", tr("Skills"))

@@ -26,11 +26,16 @@ struct DispatchRequestPages: DispatchPageGroup {
         try await platform.dispatchRequests.request(call.id("request"), for: call.user())
     }
 
+    private static func state(of request: DispatchRequest) -> String {
+        request.status.name + (request.assignment.map { $0.isAccepted ? ".confirmed" : ".assigned" } ?? "")
+    }
+
     private struct View: Sendable {
         let name: String
         let headline: String
         let lead: String
         let progress: String?
+        let isConfirmed: Bool
         /// Nil once the request has ended.
         let cancel: String?
         let links: [ResultView.Link]
@@ -44,13 +49,14 @@ struct DispatchRequestPages: DispatchPageGroup {
         let request = found.request
         if let order = request.order { return .redirect(order.page) }
         let isOpen = request.status == .scheduled || request.status == .searching
+        let isSearching = request.status == .searching && request.assignment == nil
         let (headline, lead) = Self.texts(of: request, isForManager: found.isForManager)
         var facts = FactList()
         if found.isForManager {
             facts.add(tr("Requested by"), try await database.snapshot().disclose(.acting(request.requester)).name)
         }
         facts.add(tr("Requested"), at: request.createdAt, now: now)
-        if request.status == .searching { facts.add(tr("Searching until"), at: request.searchUntil, now: now) }
+        if isSearching { facts.add(tr("Searching until"), at: request.searchUntil, now: now) }
         facts.add(request.details, now: now)
         let back =
             found.isForManager
@@ -64,14 +70,16 @@ struct DispatchRequestPages: DispatchPageGroup {
             name: request.terms.serviceName,
             headline: headline,
             lead: lead,
-            progress: request.status == .searching ? Self.progress(of: request) : nil,
+            progress: isSearching ? Self.progress(of: request) : nil,
+            isConfirmed: request.assignment?.isAccepted == true,
             cancel: isOpen ? request.id.page + "/cancel" : nil,
             links: (isOpen || found.isForManager ? [] : Self.repetitions(of: request)) + [back],
             facts: facts,
             estimate: FactList(request.estimate, minutes: request.details.minutes, request.terms.rules, total: tr("About")),
             withoutScript: request.status == .searching ? ScriptlessReload(address: request.id.page, seconds: 5) : nil
         )
-        let feed = isOpen ? RecordWatch.url(of: request.id.page, in: request.status.name) : nil
+        // A manager can still assign a request that nobody has taken.
+        let feed = request.status == .cancelled ? nil : RecordWatch.url(of: request.id.page, in: Self.state(of: request))
         return .page("helpers-request", view, title: headline, feed: feed)
     }
 
@@ -79,6 +87,12 @@ struct DispatchRequestPages: DispatchPageGroup {
         let seconds = request.terms.rules.offerSeconds
         let free = isForManager ? "Nothing is paid." : tr("You pay nothing.")
         return switch request.status {
+        case _ where request.assignment?.isAccepted == true:
+            (tr("A helper has confirmed"), tr("This page will show who is coming when they set out."))
+        case .scheduled where request.assignment != nil:
+            (tr("The request is booked"), tr("We have asked a helper, and are waiting for their answer."))
+        case .searching where request.assignment != nil:
+            (tr("We are asking a helper"), tr("We have asked a helper, and are waiting for their answer."))
         case .scheduled: (tr("The request is booked"), tr("We start asking helpers 30 minutes before the start."))
         case .searching, .matched:
             (
@@ -118,7 +132,7 @@ struct DispatchRequestPages: DispatchPageGroup {
         let id = try await find(call).request.id
         let watch = RecordWatch(database: database, range: id.changeRange, page: id.page) {
             let request = try await find(call).request
-            return RecordWatch.Reading(state: request.status.name) { [("progress", Self.progress(of: request))] }
+            return RecordWatch.Reading(state: Self.state(of: request)) { [("progress", Self.progress(of: request))] }
         }
         return .feed(watch.feed(call))
     }
@@ -184,6 +198,7 @@ extension DispatchRow {
         time = Moment(request.details.startsAt ?? request.createdAt, now: now)
         let (text, tone) =
             switch request.status {
+            case _ where request.assignment?.isAccepted == true: (tr("Helper found"), "good")
             case .scheduled: (tr("Booked"), "wait")
             case .searching: (tr("Searching"), "wait")
             case .matched: (tr("Helper found"), "good")

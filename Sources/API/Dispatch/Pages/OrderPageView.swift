@@ -72,6 +72,8 @@ struct OrderPageView: Sendable {
     let status: OrderStatusText
     let whereabouts: OrderWhereabouts?
     let code: String?
+    /// The client's number, for the associate and the managers.
+    let phone: String?
     let facts: FactList
     let bill: FactList?
     let isEstimate: Bool
@@ -106,6 +108,7 @@ struct OrderPageView: Sendable {
         whereabouts = OrderWhereabouts(view, positions)
         let isBeforeWork = order.status == .accepted || order.status == .arrived
         code = isBeforeWork ? view.code : nil
+        phone = view.role == .requester ? nil : order.details.contactPhone
         facts = Self.facts(of: view, now: now)
         isEstimate = order.endedAt == nil
         bill = order.status == .cancelled ? nil : Self.bill(of: order)
@@ -124,16 +127,7 @@ struct OrderPageView: Sendable {
         if view.role == .requester, isEstimate { sharing = .optional }
         if view.role == .associate { addAssociateParts(order, form, now: now) }
         if view.role != .requester, order.status != .cancelled, order.billing.payment?.status != .waived {
-            var list = FactList()
-            list.add(tr("Less tax"), Money(-order.bill.tax, order.bill.currency))
-            list.add(tr("Promo code, paid by the platform"), Money(order.bill.discount, order.bill.currency))
-            list.add(tr("Commission"), Money(-order.bill.commission, order.bill.currency))
-            list.add(
-                view.role == .associate ? tr("You earn") : "The helper earns",
-                Money(order.bill.earnings, order.bill.currency),
-                isSum: true
-            )
-            earnings = list
+            earnings = Self.earnings(of: view)
         }
         addSettlementForms(view, form)
         let hasNoFields = order.status == .processing || isEstimate && view.role != .associate
@@ -211,6 +205,19 @@ struct OrderPageView: Sendable {
         )
         list.add(tr("Refunded"), Money(-order.billing.refunded, order.bill.currency))
         list.add(tr("Charged back"), Money(-order.billing.disputed, order.bill.currency))
+        if let net = order.billing.net, net.total != order.bill.total { list.add(tr("Net paid"), net.money, isSum: true) }
+        return list
+    }
+
+    /// Continues from the bill's last sum, so the amounts are net of refunds and chargebacks.
+    private static func earnings(of view: OrderView) -> FactList {
+        let bill = view.order.billing.net ?? view.order.bill
+        let money = { Money($0, bill.currency) }
+        var list = FactList()
+        list.add(tr("Less tax"), money(-bill.tax))
+        list.add(tr("Promo code, paid by the platform"), money(bill.discount))
+        list.add(tr("Commission"), money(-bill.commission))
+        list.add(view.role == .associate ? tr("You earn") : "The helper earns", money(bill.earnings), isSum: true)
         return list
     }
 
@@ -223,6 +230,7 @@ struct OrderPageView: Sendable {
         if view.role != .associate { facts.add(tr("Helper"), describe(view.associate)) }
         if view.role != .requester { facts.add(tr("Requested by"), describe(view.requester)) }
         facts.add(order.details, now: now)
+        if view.role == .requester { facts.add(tr("Phone"), order.details.contactPhone) }
         facts.add(tr("Price"), DispatchText.price(order.terms.rules))
         if order.status == .accepted { facts.add(tr("Expected by"), at: order.arriveBy, now: now) }
         facts.add(tr("Arrived"), at: order.arrivedAt, now: now)

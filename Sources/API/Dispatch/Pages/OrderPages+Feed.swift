@@ -47,6 +47,7 @@ extension OrderPages {
 
     private func offerNote(for associate: UserID) async throws -> String {
         let status = try await platform.associates.status(of: associate)
-        return status.offer == nil ? "" : PageTemplates.render("associate-offer-note", NoView())
+        let hasOffer = status.offer != nil || status.assignments.contains { $0.answerBy != nil }
+        return hasOffer ? PageTemplates.render("associate-offer-note", NoView()) : ""
     }
 }

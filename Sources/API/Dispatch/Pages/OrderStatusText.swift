@@ -91,8 +91,28 @@ struct OrderStatusText: Sendable {
             case .cash: tr("\(total) was paid in cash.")
             case .nothing, nil: tr("There was nothing to pay.")
             }
-        let isFree = view.role == .associate && view.order.releasedAt == view.order.closedAt
-        return (tr("The order is closed"), how + (isFree ? " " + tr("You are free for the next offer.") : ""))
+        var sentences = [how] + reversals(of: view)
+        if view.role == .associate, view.order.releasedAt == view.order.closedAt, sentences.count == 1 {
+            sentences.append(tr("You are free for the next offer."))
+        }
+        return (tr("The order is closed"), sentences.joined(separator: " "))
+    }
+
+    private static func reversals(of view: OrderView) -> [String] {
+        let billing = view.order.billing
+        let refunded = MoneyText.exact(billing.credited.money)
+        var sentences: [String] = []
+        if billing.refunded > 0 { sentences.append(tr("\(refunded) was refunded.")) }
+        if billing.refunded > 0, billing.payment?.method == .cash { sentences.append(cashReturn(view)) }
+        if billing.disputed > 0 {
+            sentences.append(tr("The bank charged back \(MoneyText.exact(billing.chargedBack.money))."))
+        }
+        return sentences
+    }
+
+    private static func cashReturn(_ view: OrderView) -> String {
+        if view.order.billing.cashGuarantor != nil { return tr("The manager who confirmed the cash returns it by hand.") }
+        return view.role == .associate ? tr("You return it in cash.") : tr("\(view.associate.name) returns it in cash.")
     }
 
     /// Returns the label of an order in a list, and its tone.
@@ -105,8 +125,17 @@ struct OrderStatusText: Sendable {
         case (.unpaid, _): (tr("Unpaid"), "warn")
         case (.processing, _): (tr("Being paid"), "wait")
         case (.closed, .waived): (tr("Waived"), "")
-        case (.closed, _): order.billing.refunded > 0 ? (tr("Refunded"), "") : (tr("Paid"), "good")
+        case (.closed, _): label(of: order.billing.settlement ?? .paid)
         case (.cancelled, _): (tr("Cancelled"), "")
+        }
+    }
+
+    private static func label(of settlement: OrderSettlement) -> (String, String) {
+        switch settlement {
+        case .paid: (tr("Paid"), "good")
+        case .partlyRefunded: (tr("Partly refunded"), "")
+        case .refunded: (tr("Refunded"), "")
+        case .chargedBack: (tr("Charged back"), "bad")
         }
     }
 
@@ -153,7 +182,7 @@ extension DispatchRow {
             detail: detail,
             time: Moment(order.acceptedAt, now: now)
         )
-        if order.endedAt != nil, order.status != .cancelled { amount = MoneyText.exact(order.bill.money) }
+        if order.endedAt != nil, order.status != .cancelled { amount = MoneyText.exact((order.billing.net ?? order.bill).money) }
         let label = OrderStatusText.label(of: order)
         (state, tone) = (label.0, label.1)
     }
