@@ -6,5 +6,6 @@ package enum DispatchFeature: PageFeature {
         AskPages.self, AssociateMoneyPages.self, AssociatePages.self, DispatchConsolePages.self,
         DispatchModerationPages.self, DispatchRequestPages.self, EngagementPages.self, InvoicePages.self,
         OrderListPages.self, OrderPages.self, PositionPages.self, ServicePages.self,
+        AssigningPages.self, BoardPages.self, CallerPages.self,
     ]
 }

@@ -28,6 +28,7 @@ package enum AssociateSchemas {
             .integer("ratings") { Int64($0.rating.count) },
             .member("offer", offer, .orNull, "The open offer.") { $0.offer },
             .member("order", OrderSchemas.order, .orNull, "Until the associate is released from it.") { $0.order },
+            .member("assignments", .list(of: AssignmentSchemas.own), "Earliest first.") { $0.assignments },
             .member("balances", .list(of: ResponseSchema<Money>.money), "Negative for a debt.") { $0.balances },
             .member("organizationIds", .list(of: ResponseSchema<UInt64>.id), "Those that have engaged them.") {
                 $0.organizations.map(\.rawValue)

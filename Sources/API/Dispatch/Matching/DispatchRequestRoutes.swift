@@ -39,7 +39,7 @@ struct DispatchRequestRoutes: RouteGroup {
                 reply: .recorded(DispatchRequestSchemas.request),
                 problems: [
                     .outsideZones, .unknownService, .unknownPromoCode, ProblemKind.promoExhausted, .unpaidOrder,
-                    .tooManyOpenRequests, .termsChanged, .upgradeNotFinished,
+                    .tooManyOpenRequests, .termsChanged, .servicePaused, .forbidden, .upgradeNotFinished,
                 ]
             ) { call in
                 try await creation.create(call.body, by: call.user(), once: call.requiredKey)
@@ -62,6 +62,16 @@ struct DispatchRequestRoutes: RouteGroup {
                 reply: .value(DispatchRequestSchemas.request)
             ) { call in
                 try await requests.request(call.id("request"), for: call.user())
+            },
+            Route(
+                .delete("/v1/dispatch/requests/{request}/caller"),
+                "Erases a caller's details from their request and its orders. For managers.",
+                details: "Idempotent. An open request is cancelled. Invoices keep the name.",
+                for: .users(foreign: 404),
+                reply: .nothing,
+                problems: [.openOrders]
+            ) { call in
+                try await requests.eraseCaller(of: call.id("request"), by: call.user())
             },
             Route(
                 .cancelDispatchRequest,

@@ -8,7 +8,7 @@ internal import DomainPositions
 package enum DispatchRequestSchemas {
     private typealias Member = ResponseSchema<DispatchRequestView>.Member
 
-    package static let request = ResponseSchema<DispatchRequestView>("DispatchRequest", state + details)
+    package static let request = ResponseSchema<DispatchRequestView>("DispatchRequest", state + details + dispatching)
 
     private static var state: [Member] {
         [
@@ -37,6 +37,21 @@ package enum DispatchRequestSchemas {
             .text("recipient", .orNull) { $0.request.details.recipient },
             .text("note", .orNull) { $0.request.details.note },
             .text("promoCode", .orNull) { $0.request.billing.promo?.code },
+        ]
+    }
+
+    private static var dispatching: [Member] {
+        [
+            .member("assignment", AssignmentSchemas.ofRequest, .orNull, "The requester sees it once it is accepted.") {
+                $0.isForManager || $0.request.assignment?.isAccepted == true ? $0.request.assignment : nil
+            },
+            .text("contactPhone", .orNull, "Managers see only a caller's, until there is an order.") {
+                $0.request.details.contactPhone
+            },
+            .text("callerName", .orNull) { $0.request.details.callerName },
+            .id("enteredBy", .orNull, "The manager who acted for a caller. `requesterId` then has no account.") {
+                $0.request.details.enteredBy
+            },
         ]
     }
 
@@ -72,7 +87,7 @@ package enum DispatchRequestSchemas {
             details.startsAt = body.alternative(
                 "startsAt",
                 .time,
-                "The search begins 30 minutes earlier. Default: now."
+                "The search begins 30 minutes earlier, and lasts until then. Default: now."
             )
             details.minutes = body.optional("minutes", MatchingRules.minutes, "The duration to estimate.")
             details.skills = body.optional("skills", MatchingRules.skills, or: [], "Besides those of the service.")
@@ -80,6 +95,12 @@ package enum DispatchRequestSchemas {
             details.recipient = body.optional("recipient", MatchingRules.name, "The person whom the help is for.")
             details.note = body.optional("note", MatchingRules.note)
             details.promoCode = body.alternative("promoCode", MatchingRules.promoCode)
+            details.contactPhone = body.alternative("contactPhone", .phone, "Shown while the order runs.")?.number
+            details.callerName = body.alternative(
+                "callerName",
+                MatchingRules.name,
+                "For managers: the buyer, who has no account and pays in cash."
+            )
             let seen = body.alternative(
                 "serviceUpdatedAt",
                 .time,

@@ -81,12 +81,13 @@ struct DispatchServiceRoutes: RouteGroup {
             Route(
                 .createService,
                 "Creates a service. For managers.",
+                details: "On a charity's own site, only that charity can.",
                 for: .users(foreign: 404),
                 key: .optional,
                 bodyBytesLimit: Self.bodyBytesLimit,
                 body: DispatchServiceSchemas.draft,
                 reply: .recorded(DispatchServiceSchemas.service, hasVersion: true),
-                problems: [.upgradeNotFinished]
+                problems: [.forbidden, .upgradeNotFinished]
             ) { call in
                 try await services.create(
                     call.body,
@@ -104,7 +105,8 @@ struct DispatchServiceRoutes: RouteGroup {
                 hasVersion: true,
                 bodyBytesLimit: Self.bodyBytesLimit,
                 body: DispatchServiceSchemas.change,
-                reply: .stored(DispatchServiceSchemas.service.stored)
+                reply: .stored(DispatchServiceSchemas.service.stored),
+                problems: [.upgradeNotFinished]
             ) { call in
                 let (id, organization): (DispatchServiceID, OrganizationID) = (
                     try call.id("service"), try call.id("id")

@@ -69,7 +69,7 @@ package enum DispatchServiceSchemas {
         ]
         let last: [Member] = [
             .flag("hidden", "By an admin.") { $0.isHidden }, .time("createdAt") { $0.createdAt },
-            .time("updatedAt") { $0.updatedAt },
+            .time("updatedAt") { $0.updatedAt }, .flag("paused", aboutPause) { $0.details.isPaused },
         ]
         return first + fees.map(\.member) + limits.map(\.member) + last
     }
@@ -110,6 +110,7 @@ package enum DispatchServiceSchemas {
 
     private static let zones = ListRule.list(of: ObjectRule(members: readZone), MatchingLimits.zones, unit: "zones")
     private static let aboutZones = "Circles. The first around a place counts."
+    private static let aboutPause = "A paused service takes no new requests. The existing ones go on."
     private static let aboutSkills = "An associate needs all of them."
 
     @Sendable private static func readZone(_ body: inout Body) -> ServiceZone {
@@ -136,12 +137,14 @@ package enum DispatchServiceSchemas {
         let currency = body.change("currency", .currency)
         let circles = body.change("zones", zones, aboutZones)
         let skills = body.change("skills", MatchingRules.skills, aboutSkills)
+        let isPaused = body.change("paused", .flag, aboutPause)
         let edits = fees.compactMap { $0.change(&body) } + limits.compactMap { $0.change(&body) }
         return { details in
             if let name { details.name = name }
             if let currency { details.terms.currency = currency }
             if let circles { details.zones = circles }
             if let skills { details.skills = skills }
+            if let isPaused { details.isPaused = isPaused }
             for edit in edits { edit(&details) }
         }
     }

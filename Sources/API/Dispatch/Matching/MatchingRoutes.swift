@@ -5,11 +5,11 @@ package import DomainDispatch
 /// What services, associates, requests and offers contribute to the dispatch routes.
 enum MatchingRoutes {
     static let groups: [any RouteGroup.Type] = [
-        DispatchServiceRoutes.self, AssociateRoutes.self, DispatchRequestRoutes.self,
+        DispatchServiceRoutes.self, AssociateRoutes.self, DispatchRequestRoutes.self, AssignmentRoutes.self,
     ]
     static let problems: [ProblemKind] = [
         .outsideZones, .unknownService, .unknownPromoCode, .unpaidOrder, .tooManyOpenRequests, .engagementRefused,
-        .termsChanged,
+        .termsChanged, .servicePaused,
     ]
 }
 
@@ -17,6 +17,8 @@ extension Platform {
     package var dispatchServices: DispatchServices { registry[DispatchServices.self] }
     package var associates: Associates { registry[Associates.self] }
     package var dispatchRequests: DispatchRequests { registry[DispatchRequests.self] }
+    package var assignments: Assignments { registry[Assignments.self] }
+    package var dispatchBoards: DispatchBoards { registry[DispatchBoards.self] }
     package var dispatchOffers: DispatchOffers { registry[DispatchOffers.self] }
 }
 
@@ -26,6 +28,7 @@ extension ProblemKind {
     package static let outsideZones = ProblemKind("outside-zones", 422, "The service is not offered at this place.")
     package static let unknownService = ProblemKind("unknown-service", 422, "There is no such service.")
     package static let unknownPromoCode = ProblemKind("unknown-promo-code", 422, "The promo code is not valid.")
+    package static let servicePaused = ProblemKind("service-paused", 409, "The service takes no requests at present.")
     package static let termsChanged = ProblemKind("terms-changed", 409, "The service has changed.")
     package static let unpaidOrder = ProblemKind("unpaid-order", 409, "An earlier order must be paid first.")
 }

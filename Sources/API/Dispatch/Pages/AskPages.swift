@@ -151,8 +151,13 @@ struct AskPages: PageGroup {
         let back = Self.url(at: place, minutes: minutes)
         guard let zone = service.zone(around: place) else {
             let lead = tr("“\(service.details.name)” is not offered at \(place).")
-            return ResultView(.off, tr("Not offered at this location"), lead, [.init(back, tr("See the services there"))])
-                .page()
+            return ResultView(
+                .off,
+                tr("Not offered at this location"),
+                lead,
+                [.init(back, tr("See the services there"))]
+            )
+            .page()
         }
         guard !service.details.isPaused else {
             let lead = tr("“\(service.details.name)” takes no requests at the moment. Please try again later.")
@@ -229,7 +234,9 @@ struct AskPages: PageGroup {
 
     @Sendable private func ask(_ call: PageCall) async throws -> PageReply {
         let (service, user): (DispatchServiceID, UserID) = (try call.id("service"), try call.user())
-        guard let details = try call.read({ details(&$0) }) else { return .redirect(Self.path) }
+        guard let details = try call.read({ Self.details(&$0, now: platform.services.now) }) else {
+            return .redirect(Self.path)
+        }
         let seen = try call.read { $0.optional("seen", tr("Prices"), .time) }
         do {
             return try await call.submit(.createDispatchRequest) { key in
@@ -259,7 +266,7 @@ struct AskPages: PageGroup {
         }
     }
 
-    private func details(_ form: inout Form) -> RequestDetails? {
+    static func details(_ form: inout Form, now: Instant) -> RequestDetails? {
         guard let place = form.place("place", tr("Where")) else { return nil }
         var details = RequestDetails(place: place)
         details.minutes = Self.minutes(&form)
@@ -273,7 +280,7 @@ struct AskPages: PageGroup {
         guard form.text("when") == "later" else { return details }
         if form.text("startsAt") == nil { form.refuse("startsAt", tr("Start"), tr("Please choose a day and a time.")) }
         details.startsAt = form.time("startsAt", tr("Start"), in: form.timeZone("timeZone"))
-        if let ahead = details.startsAt?.duration(since: platform.services.now),
+        if let ahead = details.startsAt?.duration(since: now),
             ahead < .seconds(-60) || ahead > .seconds(MatchingLimits.daysAhead * 86_400)
         {
             form.refuse("startsAt", tr("Start"), tr("Please choose a time between now and a year from now."))

@@ -23,7 +23,10 @@ struct AssociatePages: DispatchPageGroup {
 
     private static func state(of status: AssociateStatus) -> String {
         let order = status.order.map { "\($0.order.id).\($0.order.status.name)" }
-        return "\(status.isOnline).\(status.offer?.id.description ?? order ?? "free")"
+        let work = status.offer?.id.description ?? order ?? "free"
+        let assignments = status.assignments.map { ".\($0.request)\($0.isAccepted ? "a" : "")" }.joined()
+        let engagement = status.organizations.isEmpty ? ".unengaged" : ""
+        return "\(status.isOnline).\(work)\(assignments)\(engagement)"
     }
 
     private struct View: Sendable {
@@ -42,6 +45,8 @@ struct AssociatePages: DispatchPageGroup {
             let name: String
             let hasLeft: Bool
             let isInvitation: Bool
+            /// Whether leaving would end an order or an assignment.
+            let hasWork: Bool
         }
 
         let headline: String
@@ -49,6 +54,8 @@ struct AssociatePages: DispatchPageGroup {
         let reach: String
         let offer: Offer?
         let order: DispatchRow?
+        let unanswered: [AssignmentCard]
+        let bookings: [AssignmentCard]
         let sharing: LocationSharing?
         let debt: String?
         let facts: FactList
@@ -74,18 +81,25 @@ struct AssociatePages: DispatchPageGroup {
         facts.add("Your rating", DispatchText.rating(status.rating.mean) + count)
         for balance in status.balances { facts.add("Balance", MoneyText.exact(balance)) }
         let limit = platform.registry[ClusterSettings.self][.dispatchDebtLimit]
+        let employers = try await employers(of: status)
+        let cards = status.assignments.map { assignment in
+            let employer = employers.first { $0.id == "\(assignment.terms.organization)" }
+            return AssignmentCard(assignment, from: employer?.name, now: now)
+        }
         let view = View(
-            headline: status.offer != nil ? "An offer for you" : status.isOnline ? "You are online" : "You are offline",
+            headline: status.awaitsAnswer ? "An offer for you" : status.isOnline ? "You are online" : "You are offline",
             isOnline: status.isOnline,
             reach: Self.reach(of: status),
             offer: status.offer.map(offer),
             order: status.order.map { DispatchRow($0, now: now) },
+            unanswered: cards.filter { !$0.isAccepted },
+            bookings: cards.filter(\.isAccepted),
             sharing: status.isOnline || status.order != nil ? .required(call.form) : nil,
             debt: status.balances.first { -$0.amount > Int64(limit) }.map {
                 MoneyText.exact(Money(-$0.amount, $0.currency))
             },
             facts: facts,
-            employers: try await employers(of: status),
+            employers: employers,
             withoutScript: status.isOnline && status.isReachable
                 ? ScriptlessReload(address: Self.path, seconds: 5) : nil
         )
@@ -101,20 +115,26 @@ struct AssociatePages: DispatchPageGroup {
         let left = try await platform.associates.refusals(by: status.user)
         let ids = status.organizations + left
         let organizations = try await database.snapshot().organizations(ids)
+        let running = status.order.flatMap { $0.order.endedAt == nil ? $0.order.organization : nil }
         return ids.indices.map { index in
             let hasLeft = index >= status.organizations.count
             return View.Employer(
                 id: "\(ids[index])",
                 name: organizations[index]?.name ?? "A private person \(UserID(ids[index].rawValue).hint)",
                 hasLeft: hasLeft,
-                isInvitation: status.invitations.contains(ids[index])
+                isInvitation: status.invitations.contains(ids[index]),
+                hasWork: running == ids[index] || status.assignments.contains { $0.terms.organization == ids[index] }
             )
         }
     }
 
     private static func reach(of status: AssociateStatus) -> String {
+        if status.organizations.isEmpty {
+            return "You no longer work for any organization, so you will not receive offers."
+        }
         guard status.isOnline else {
-            return "You will not receive offers. Missing three offers in a row takes you offline."
+            return
+                "You will not receive offers, except from a manager. Missing three offers in a row takes you offline."
         }
         if status.order != nil { return "You will receive offers again when your order ends." }
         return status.isReachable
@@ -167,7 +187,7 @@ struct AssociatePages: DispatchPageGroup {
             Feed { client in
                 var status = first
                 while !Task.isCancelled {
-                    let markup = status.offer == nil ? "" : PageTemplates.render("associate-offer-note", NoView())
+                    let markup = status.awaitsAnswer ? PageTemplates.render("associate-offer-note", NoView()) : ""
                     try client.send(markup, as: .text, id: "0", event: "offer")
                     try await client.pace()
                     try await associates.waitForChange(after: status, wait: .seconds(20))
@@ -190,6 +210,7 @@ struct AssociatePages: DispatchPageGroup {
             } else {
                 try await call.repeating { try await platform.associates.allow(id, by: user) }
             }
+        case "confirm", "drop": return try await answerAssignment(call)
         case "position": try PositionPages.reportTyped(call, to: platform.positions)
         case "accept", "decline":
             do { return try await answer(call) } catch let error as DomainError where error.matches(.illegalTransition)

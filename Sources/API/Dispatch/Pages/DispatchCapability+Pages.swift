@@ -12,13 +12,27 @@ extension DispatchCapability: PageProvider {
             "/associate/money",
             in: .account,
             rank: 64,
-            isInUse: { try await $0.isAssociate() }
+            isInUse: { try await $0.hasEarnings() }
         ),
-        MenuEntry("Services", DispatchDesk.List.services.pattern, in: .helpers, rank: 0),
-        MenuEntry("Helpers", DispatchDesk.List.helpers.pattern, in: .helpers, rank: 10),
-        MenuEntry("Requests", DispatchDesk.List.requests.pattern, in: .helpers, rank: 20),
-        MenuEntry("Orders", DispatchDesk.List.orders.pattern, in: .helpers, rank: 30),
-        MenuEntry("Invoices", DispatchDesk.List.invoices.pattern, in: .helpers, rank: 40),
+        MenuEntry(
+            "Board",
+            DispatchDesk.List.board.pattern,
+            in: .helpers,
+            rank: 0,
+            covering: [
+                DispatchDesk.List.requests.pattern, DispatchDesk.List.orders.pattern, "/orders/{order}",
+                "/helpers/requests/{request}",
+            ]
+        ),
+        MenuEntry("Services", DispatchDesk.List.services.pattern, in: .helpers, rank: 10),
+        MenuEntry("Helpers", DispatchDesk.List.helpers.pattern, in: .helpers, rank: 20),
+        MenuEntry(
+            "Invoices",
+            DispatchDesk.List.invoices.pattern,
+            in: .helpers,
+            rank: 40,
+            covering: ["/invoices/{invoice}"]
+        ),
         MenuEntry("Promo codes", "/console/dispatch", in: .consoleHelpers, rank: 0),
         MenuEntry("Social posts", "/console/dispatch/posts", in: .consoleHelpers, rank: 10),
         MenuEntry("Services", DispatchModerationPages.servicesPath, in: .consoleHelpers, rank: 20),
@@ -30,6 +44,13 @@ extension MenuContext {
     fileprivate func isAssociate() async throws -> Bool {
         guard let user = actor?.user else { return false }
         return try await platform.services.database.snapshot().associate(user) != nil
+    }
+
+    /// A manager who has confirmed cash can have a balance without being an associate.
+    fileprivate func hasEarnings() async throws -> Bool {
+        guard let user = actor?.user else { return false }
+        if try await isAssociate() { return true }
+        return try await !platform.services.database.snapshot().associateBalances(of: user).isEmpty
     }
 }
 

@@ -1,12 +1,13 @@
 internal import APIFrame
 internal import APIKit
 internal import APIPlatform
+internal import DomainDispatch
 internal import KVStore
 
 /// The organization of a manager's page.
 struct DispatchDesk: Sendable {
     enum List: String, CaseIterable {
-        case services, helpers, requests, orders, invoices
+        case board, services, helpers, requests, orders, invoices
 
         /// The router's path pattern.
         var pattern: String { "/dispatch/{organization}/\(rawValue)" }
@@ -36,6 +37,22 @@ struct DispatchDesk: Sendable {
         name = record?.name ?? "Personal"
         firstYear = TimeText.parts(record?.createdAt ?? platform.services.now).date.year
         path = list.path(id)
+    }
+
+    /// Returns the request in the path.
+    ///
+    /// - Throws: 404 unless it belongs to the organization in the path, and the caller manages that.
+    static func request(_ call: PageCall, _ platform: Platform) async throws -> DispatchRequest {
+        let desk = try await DispatchDesk(.requests, call, platform)
+        let request = try await platform.dispatchRequests.request(call.id("request"), for: call.user()).request
+        guard request.terms.organization == desk.organization else { throw Problem.notFound() }
+        return request
+    }
+
+    /// Returns the services that no admin has hidden, oldest first.
+    func visibleServices(_ platform: Platform) async throws -> [DispatchService] {
+        try await ListCursor { try await platform.dispatchServices.list(of: organization, $0) }
+            .collect().map(\.record).filter { !$0.isHidden }
     }
 }
 

@@ -48,24 +48,15 @@ struct DispatchRequestPages: DispatchPageGroup {
         let found = try await find(call)
         let request = found.request
         if let order = request.order { return .redirect(order.page) }
-        let isOpen = request.status == .scheduled || request.status == .searching
+        if found.isForManager { return .redirect(request.deskPage) }
+        let isOpen = request.isOpen
         let isSearching = request.status == .searching && request.assignment == nil
-        let (headline, lead) = Self.texts(of: request, isForManager: found.isForManager)
+        let (headline, lead) = Self.texts(of: request)
         var facts = FactList()
-        if found.isForManager {
-            facts.add(tr("Requested by"), try await database.snapshot().disclose(.acting(request.requester)).name)
-        }
         facts.add(tr("Requested"), at: request.createdAt, now: now)
         if isSearching { facts.add(tr("Searching until"), at: request.searchUntil, now: now) }
         facts.add(request.details, now: now)
-        let back =
-            found.isForManager
-            ? ResultView.Link(
-                DispatchDesk.List.requests.path(request.terms.organization),
-                "All requests",
-                isQuiet: true
-            )
-            : ResultView.Link(MenuEntry.orders.path, tr("Your orders"), isQuiet: true)
+        let back = ResultView.Link(MenuEntry.orders.path, tr("Your orders"), isQuiet: true)
         let view = View(
             name: request.terms.serviceName,
             headline: headline,
@@ -73,19 +64,25 @@ struct DispatchRequestPages: DispatchPageGroup {
             progress: isSearching ? Self.progress(of: request) : nil,
             isConfirmed: request.assignment?.isAccepted == true,
             cancel: isOpen ? request.id.page + "/cancel" : nil,
-            links: (isOpen || found.isForManager ? [] : Self.repetitions(of: request)) + [back],
+            links: (isOpen ? [] : Self.repetitions(of: request)) + [back],
             facts: facts,
-            estimate: FactList(request.estimate, minutes: request.details.minutes, request.terms.rules, total: tr("About")),
+            estimate: FactList(
+                request.estimate,
+                minutes: request.details.minutes,
+                request.terms.rules,
+                total: tr("About")
+            ),
             withoutScript: request.status == .searching ? ScriptlessReload(address: request.id.page, seconds: 5) : nil
         )
         // A manager can still assign a request that nobody has taken.
-        let feed = request.status == .cancelled ? nil : RecordWatch.url(of: request.id.page, in: Self.state(of: request))
+        let feed =
+            request.status == .cancelled ? nil : RecordWatch.url(of: request.id.page, in: Self.state(of: request))
         return .page("helpers-request", view, title: headline, feed: feed)
     }
 
-    private static func texts(of request: DispatchRequest, isForManager: Bool) -> (String, String) {
+    private static func texts(of request: DispatchRequest) -> (String, String) {
         let seconds = request.terms.rules.offerSeconds
-        let free = isForManager ? "Nothing is paid." : tr("You pay nothing.")
+        let free = tr("You pay nothing.")
         return switch request.status {
         case _ where request.assignment?.isAccepted == true:
             (tr("A helper has confirmed"), tr("This page will show who is coming when they set out."))
@@ -116,7 +113,9 @@ struct DispatchRequestPages: DispatchPageGroup {
     }
 
     private static func progress(of request: DispatchRequest) -> String {
-        let step = request.openOffer == nil ? tr("Waiting for a helper to become available.") : tr("A helper is being asked now.")
+        let step =
+            request.openOffer == nil
+            ? tr("Waiting for a helper to become available.") : tr("A helper is being asked now.")
         guard request.offers > 0 else { return step }
         return step + " " + tr(request.askedCount, "One helper asked so far.", "{n} helpers asked so far.")
     }
@@ -193,8 +192,8 @@ struct DispatchRequestPages: DispatchPageGroup {
 }
 
 extension DispatchRow {
-    init(_ request: DispatchRequest, by name: String?, now: Instant) {
-        self.init(href: request.id.page, name: request.terms.serviceName, detail: name)
+    init(_ request: DispatchRequest, now: Instant) {
+        self.init(href: request.id.page, name: request.terms.serviceName)
         time = Moment(request.details.startsAt ?? request.createdAt, now: now)
         let (text, tone) =
             switch request.status {

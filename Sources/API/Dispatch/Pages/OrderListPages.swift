@@ -3,7 +3,7 @@ internal import APIPlatform
 internal import DomainDispatch
 internal import KVStore
 
-/// The lists of a user's own orders and requests, and of an organization's.
+/// The lists of a user's own orders and requests.
 struct OrderListPages: DispatchPageGroup {
     private static let pageSize = 50
     /// The filters' texts, by the value of `?list=`.
@@ -15,11 +15,7 @@ struct OrderListPages: DispatchPageGroup {
     let platform: Platform
 
     var routes: [PageRoute] {
-        [
-            PageRoute(MenuEntry.orders.path, for: .users, show: showOwn),
-            PageRoute(DispatchDesk.List.orders.pattern, for: .users, show: showOrders),
-            PageRoute(DispatchDesk.List.requests.pattern, for: .users, show: showRequests),
-        ]
+        [PageRoute(MenuEntry.orders.path, for: .users, show: showOwn)]
     }
 
     private static func filters(_ path: String, adding more: [String] = [], current: String?) -> [MenuLink] {
@@ -45,54 +41,18 @@ struct OrderListPages: DispatchPageGroup {
         var view = Own(filters: Self.filters(path, adding: ["requests"], current: call.query["list"]))
         if call.query["list"] == "requests" {
             let page = try await platform.dispatchRequests.list(.own, for: actor.user, call.page(limit: Self.pageSize))
-            view.rows = page.items.map { DispatchRow($0.request, by: nil, now: now) }
+            view.rows = page.items.map { DispatchRow($0.request, now: now) }
             view.more = call.next(page, keeping: path + "?list=requests")
             return .page("orders", view, title: tr("Your requests"))
         }
         // A request that waits has no order yet, but people look for it here.
         if call.query["cursor"] == nil, list == nil || list == .ongoing {
             let open = try await platform.dispatchRequests.open(of: actor.user)
-            view.rows = open.map { DispatchRow($0, by: nil, now: now) }
+            view.rows = open.map { DispatchRow($0, now: now) }
         }
         let page = try await platform.orders.list(list, of: actor, call.page(limit: Self.pageSize))
         view.rows += page.items.map { DispatchRow($0, now: now) }
         view.more = call.next(page, keeping: "\(path)?list=\(list?.name ?? "recent")")
         return .page("orders", view, title: tr("Your orders"))
-    }
-
-    @Sendable private func showOrders(_ call: PageCall) async throws -> PageReply {
-        let (desk, list) = (try await DispatchDesk(.orders, call, platform), Self.list(call))
-        let page = try await platform.orders.list(
-            list,
-            in: desk.organization,
-            for: call.actor(),
-            call.page(limit: Self.pageSize)
-        )
-        return DispatchListView(
-            desk: desk,
-            heading: "Orders",
-            filters: Self.filters(desk.path, current: list?.name),
-            rows: page.items.map { DispatchRow($0, now: now) },
-            none: "There are no orders in this list.",
-            more: call.next(page, keeping: "\(desk.path)?list=\(list?.name ?? "recent")")
-        ).reply
-    }
-
-    @Sendable private func showRequests(_ call: PageCall) async throws -> PageReply {
-        let desk = try await DispatchDesk(.requests, call, platform)
-        let page = try await platform.dispatchRequests.list(
-            .organization(desk.organization),
-            for: call.user(),
-            call.page(limit: Self.pageSize)
-        )
-        let requests = page.items.map(\.request)
-        let names = try await database.snapshot().disclose(requests.map { NamedUser.acting($0.requester) })
-        return DispatchListView(
-            desk: desk,
-            heading: "Requests",
-            rows: zip(requests, names).map { DispatchRow($0, by: $1.label, now: now) },
-            none: "Nobody has asked for a helper yet.",
-            more: call.next(page)
-        ).reply
     }
 }

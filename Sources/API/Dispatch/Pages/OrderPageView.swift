@@ -77,7 +77,7 @@ struct OrderPageView: Sendable {
     let facts: FactList
     let bill: FactList?
     let isEstimate: Bool
-    let links: [ResultView.Link]
+    var links: [ResultView.Link]
     var directions: Directions?
     var sharing: LocationSharing?
     var codeForm: CodeForm?
@@ -116,9 +116,14 @@ struct OrderPageView: Sendable {
             switch view.role {
             case .requester: ResultView.Link(MenuEntry.orders.path, tr("Your orders"))
             case .associate: ResultView.Link(AssociatePages.path, tr("Your shift"))
-            case .manager: ResultView.Link(DispatchDesk.List.orders.path(order.organization), "All orders")
+            case .manager: ResultView.Link(DispatchDesk.List.board.path(order.organization), "Back to the board")
             }
         links = [back, .init(order.id.page + "/history", tr("History"))]
+        if view.role == .manager, order.status.isFinal, order.details.callerName != nil {
+            links.append(
+                .init(CallerPages.erasurePath(order.request, order.organization), "Erase the caller’s details")
+            )
+        }
         canStop = order.status == .started
         if searchesAgain, view.role != .associate { search = order.request.page }
         if isBeforeWork && view.role == .requester || isEstimate && view.role == .manager {
@@ -140,7 +145,8 @@ struct OrderPageView: Sendable {
         let isArrival = order.status == .accepted
         let hint =
             isArrival
-            ? tr("Only needed if we do not see you within \(OrderLimits.arrivalMeters) m of the location") : tr("Four digits")
+            ? tr("Only needed if we do not see you within \(OrderLimits.arrivalMeters) m of the location")
+            : tr("Four digits")
         codeForm = CodeForm(
             isArrival: isArrival,
             field: LabelledField("code", tr("Code"), hint: hint, mode: "numeric", in: form),
@@ -205,7 +211,9 @@ struct OrderPageView: Sendable {
         )
         list.add(tr("Refunded"), Money(-order.billing.refunded, order.bill.currency))
         list.add(tr("Charged back"), Money(-order.billing.disputed, order.bill.currency))
-        if let net = order.billing.net, net.total != order.bill.total { list.add(tr("Net paid"), net.money, isSum: true) }
+        if let net = order.billing.net, net.total != order.bill.total {
+            list.add(tr("Net paid"), net.money, isSum: true)
+        }
         return list
     }
 

@@ -21,7 +21,7 @@ struct ServicePages: DispatchPageGroup {
     }
 
     @Sendable private func showDesk(_ call: PageCall) async throws -> PageReply {
-        .redirect(try await DispatchDesk(.services, call, platform).path)
+        .redirect(try await DispatchDesk(.board, call, platform).path)
     }
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
@@ -34,8 +34,8 @@ struct ServicePages: DispatchPageGroup {
                 href: "\(desk.path)/\(service.id)",
                 name: service.details.name,
                 detail: detail,
-                state: service.isHidden ? "Hidden by an admin" : nil,
-                tone: "bad"
+                state: service.isHidden ? "Hidden by an admin" : service.details.isPaused ? "Paused" : nil,
+                tone: service.isHidden ? "bad" : "warn"
             )
         }
         return DispatchListView(
@@ -61,7 +61,7 @@ struct ServicePages: DispatchPageGroup {
     }
 
     @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
-        _ = try await DispatchDesk(.services, call, platform)
+        try await database.snapshot().requireMayCreateServices(DispatchDesk(.services, call, platform).organization)
         var form = call.form
         ServiceForm.suggest(nil, in: &form)
         let view = Editor(
@@ -107,7 +107,9 @@ struct ServicePages: DispatchPageGroup {
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         let (desk, user) = (try await DispatchDesk(.services, call, platform), try call.user())
         let (id, services): (DispatchServiceID, DispatchServices) = (try call.id("service"), platform.dispatchServices)
-        let details = try call.read(ServiceForm.read)
+        var details = try call.read(ServiceForm.read)
+        // The board has this switch. A concurrent change of it also changes the version.
+        details.isPaused = try await services.service(id, in: desk.organization).record.details.isPaused
         guard let seen = call.form.text("version").flatMap({ UInt64($0) }) else { throw Problem.preconditionRequired }
         do {
             try await call.repeating {

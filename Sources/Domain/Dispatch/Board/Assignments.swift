@@ -44,6 +44,7 @@ package struct Assignments: Sendable {
     /// - Throws: ``DomainError`` (`not-found`; `illegal-transition` once there is an order), or a store error.
     package func unassign(_ id: DispatchRequestID, by manager: UserID) async throws {
         _ = try await services.database.transact { txn in
+            txn.allowDiskReserve()
             var editor = try await DispatchRequestEditor(id, in: txn)
             try await services.requireManager(manager, of: editor.request.terms.organization, txn)
             if editor.request.status == .matched { throw editor.request.illegalTransition }
@@ -77,6 +78,7 @@ package struct Assignments: Sendable {
     /// - Throws: `illegal-transition` once it has become an order, or a store error.
     package func decline(_ id: DispatchRequestID, by user: UserID) async throws {
         _ = try await services.database.transact { txn in
+            txn.allowDiskReserve()
             guard let request = try await txn.dispatchRequest(id)?.record,
                 try await Self.associate(of: request, txn) == user
             else { return }

@@ -211,9 +211,12 @@ package struct Associates: Sendable {
     /// Returns whether this node has a current position of the user. Reads no record.
     package func isReachable(_ user: UserID) -> Bool { matcher.isReachable(user) }
 
-    /// Returns once an associate's shift, offer or order has changed since `status`, or after `wait`.
+    /// Returns once an associate's shift, engagements or work have changed since `status`, or after `wait`.
     package func waitForChange(after status: AssociateStatus, wait: Duration) async throws {
-        let keys = [MatchingKeys.associate(status.user), status.order.map { OrderKeys.order($0.order.id) }]
+        let keys = [
+            MatchingKeys.associate(status.user), MatchingKeys.engagements(of: status.user),
+            status.order.map { OrderKeys.order($0.order.id) },
+        ]
         let ranges = keys.compactMap { $0?.range }
         _ = try await services.database.changes(in: ranges, after: status.at, limit: 1, wait: wait)
     }
@@ -244,6 +247,9 @@ package struct AssociateStatus: Sendable {
     package let balances: [Money]
     /// The snapshot that it was read in.
     package let at: Timestamp
+
+    /// Whether an offer or an assignment is unanswered.
+    package var awaitsAnswer: Bool { offer != nil || assignments.contains { !$0.isAccepted } }
 }
 
 extension DomainError {

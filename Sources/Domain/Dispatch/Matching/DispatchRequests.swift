@@ -25,7 +25,7 @@ package struct DispatchRequestView: Sendable {
 package struct DispatchRequests: Sendable {
     private let matcher: Matcher
     private let context: DispatchContext
-    private var services: Services { matcher.services }
+    var services: Services { matcher.services }
 
     init(_ matcher: Matcher, _ context: DispatchContext) {
         self.matcher = matcher

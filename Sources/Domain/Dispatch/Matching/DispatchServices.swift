@@ -26,8 +26,7 @@ package struct DispatchServices: Sendable {
         let id: DispatchServiceID = try await services.ids.mint()
         return try await Requests(services).run(key, .init(.dispatchService, id)) { txn in
             try await services.requireManager(user, of: organization, txn)
-            // Its card payments would reach the charity's gateway account.
-            if let charity = try await txn.siteCharity(), charity != organization { throw DomainError.servicesOfOneCharity }
+            try await txn.requireMayCreateServices(organization)
             let service = DispatchService(id, of: organization, details, at: try await txn.now())
             try await txn.insert(service)
             return answer(service)
@@ -201,12 +200,16 @@ package struct NearbyService: Sendable {
     }
 }
 
-extension DomainError {
-    fileprivate static let servicesOfOneCharity = DomainError(
-        .forbidden,
-        "forbidden",
-        "This site belongs to one charity. Only its managers can create services, and only for it."
-    )
+extension RecordView {
+    /// - Throws: `forbidden` on the site of another charity, whose gateway account would receive the card payments.
+    package func requireMayCreateServices(_ organization: OrganizationID) async throws {
+        guard let charity = try await siteCharity(), charity != organization else { return }
+        throw DomainError(
+            .forbidden,
+            DomainError.forbidden.code,
+            "This site belongs to one charity. Only its team can create services, and only for that charity."
+        )
+    }
 }
 
 extension Services {

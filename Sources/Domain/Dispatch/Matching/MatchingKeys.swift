@@ -45,7 +45,7 @@ enum MatchingKeys {
         list(.unmatchedRequests, of: organization).appending(byte: 1)
     }
 
-    /// The prefix of an organization's requests that found no associate, latest first.
+    /// The prefix of an organization's requests that found no associate, by the end of their search.
     static func unservedRequests(to organization: OrganizationID) -> DomainKey {
         list(.unmatchedRequests, of: organization).appending(byte: 2)
     }
@@ -57,7 +57,7 @@ enum MatchingKeys {
         case .scheduled, .searching:
             openRequests(to: organization).appending(request.neededAt.milliseconds).appending(request.id)
         case .noAssociate:
-            unservedRequests(to: organization).appendingNewestFirst(request.searchUntil.milliseconds).appending(request.id)
+            unservedRequests(to: organization).appending(request.searchUntil.milliseconds).appending(request.id)
         case .matched, .cancelled: nil
         }
     }

@@ -7,6 +7,7 @@ enum MatchingPart {
         let (matcher, context) = (Matcher(registry), DispatchContext(registry))
         registry.add(DispatchServices(matcher))
         registry.add(Associates(matcher, context))
+        registry.add(DispatchBoards(context))
         registry.add(Assignments(context))
         registry.add(DispatchOffers(matcher, context))
         registry.add(

@@ -105,7 +105,7 @@ extension Orders {
         }
     }
 
-    private static func erase(_ feedback: OrderFeedback, in txn: Transaction) async throws {
+    static func erase(_ feedback: OrderFeedback, in txn: Transaction) async throws {
         guard let id = feedback.post else {
             // A party's feedback changes in no other way.
             var erased = feedback

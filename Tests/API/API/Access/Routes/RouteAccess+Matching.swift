@@ -23,10 +23,18 @@ extension RouteAccess.Part {
             "GET /v1/dispatch/requests": .ownData, "POST /v1/dispatch/requests": .ownData,
             "GET /v1/dispatch/requests/:request": .users(foreign: 404),
             "POST /v1/dispatch/requests/:request/cancel": .users(foreign: 404),
+            "DELETE /v1/dispatch/requests/:request/caller": .users(foreign: 404),
+            "PUT /v1/dispatch/requests/:request/assignment": .users(foreign: 404),
+            "DELETE /v1/dispatch/requests/:request/assignment": .users(foreign: 404),
+            "POST /v1/associates/me/assignments/:request/accept": .users(foreign: 404),
+            "DELETE /v1/associates/me/assignments/:request": .users(foreign: 204),
             "POST /v1/offers/:offer/accept": .users(foreign: 404),
             "POST /v1/offers/:offer/decline": .users(foreign: 404),
         ],
-        bodies: ["POST /v1/organizations/:id/services": serviceBody]
+        bodies: [
+            "POST /v1/organizations/:id/services": serviceBody,
+            "PUT /v1/dispatch/requests/:request/assignment": #"{"associateId": "1"}"#,
+        ]
     ) { user, client, ids in
         let organization = "/v1/organizations/" + (try #require(ids["organizations"]))
         let made = try await client.send(.post, organization + "/services", as: user, body: serviceBody)
@@ -45,6 +53,7 @@ extension RouteAccess.Part {
         let offer: String = try #require(status.json["offer"]["id"].string)
         (ids["services"], ids["associates"]) = (service, user.id)
         (ids["requests"], ids["offers"]) = (request.json["id"].string, offer)
+        ids["assignments"] = ids["requests"]
     }
 
     private static let serviceBody = #"{"name": "Cheer", "currency": "USD", "zones": \#(DispatchAPI.zones)}"#

@@ -1,0 +1,73 @@
+internal import APIKit
+internal import APIPlatform
+internal import DomainDispatch
+internal import HTTPTypes
+
+/// A manager's offer to a chosen associate, and the answer.
+struct AssignmentRoutes: RouteGroup {
+    static let title = "Assignments"
+    static let about = """
+        A manager offers a request to one associate, who may be offline. An accepted assignment becomes an order 30 \
+        minutes before the start, and leaves the associate free until then. Associates find theirs in \
+        `GET /v1/associates/me`. Every operation is idempotent.
+        """
+    static let problems: [ProblemKind] = []
+
+    private static let managed = "/v1/dispatch/requests/{request}/assignment"
+    private static let own = "/v1/associates/me/assignments/{request}"
+
+    private let assignments: Assignments
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform else { return nil }
+        assignments = platform.assignments
+    }
+
+    var routes: [Route] {
+        [
+            Route(
+                .put(Self.managed),
+                "Offers a request to an associate. For managers.",
+                details: "Replaces its offer or assignment. A request that found nobody can be assigned for 24 hours.",
+                for: .users(foreign: 404),
+                body: AssignmentSchemas.associate,
+                reply: .value(DispatchRequestSchemas.request),
+                problems: [
+                    .illegalTransition, .associateUnavailable, .unknownPromoCode, ProblemKind.promoExhausted,
+                    .upgradeNotFinished,
+                ]
+            ) { call in
+                try await assignments.assign(call.id("request"), to: call.body, by: call.user())
+            },
+            Route(
+                .delete(Self.managed),
+                "Returns an assigned request to the automatic search. For managers.",
+                details: "409 once it has an order: reassign that instead.",
+                for: .users(foreign: 404),
+                reply: .nothing,
+                problems: [.illegalTransition]
+            ) { call in
+                try await assignments.unassign(call.id("request"), by: call.user())
+            },
+            Route(
+                .post(Self.own + "/accept"),
+                "Accepts an assignment.",
+                details: "404 once it has expired or was taken back.",
+                for: .users(foreign: 404),
+                reply: .value(AssignmentSchemas.own)
+            ) { call in
+                try await assignments.accept(call.id("request"), by: call.user())
+            },
+            Route(
+                .delete(Self.own),
+                "Declines an assignment, or withdraws from an accepted one.",
+                details: "409 once it has become an order: cancel that instead.",
+                for: .users(foreign: 204),
+                reply: .nothing,
+                problems: [.illegalTransition]
+            ) { call in
+                try await assignments.decline(call.id("request"), by: call.user())
+            },
+        ]
+    }
+}

@@ -1,0 +1,92 @@
+internal import APIFrame
+internal import APIPlatform
+internal import DomainDispatch
+internal import KVStore
+
+/// Describes requests and orders to their managers.
+struct BoardText: Sendable {
+    let now: Instant
+    private let names: [UserID: String]
+
+    /// Reads the names of the requests' clients and chosen helpers. Those have all accepted their engagement.
+    init(for requests: [DispatchRequest], _ platform: Platform) async throws {
+        let ids = requests.flatMap { [$0.requester, $0.assignment?.associate, $0.droppedBy].compactMap(\.self) }
+        let users = try await platform.services.database.snapshot().disclose(ids.map(NamedUser.acting))
+        names = Dictionary(users.map { ($0.id, $0.label) }) { first, _ in first }
+        now = platform.services.now
+    }
+
+    func client(of request: DispatchRequest) -> String {
+        request.details.isForCaller ? request.details.callerName ?? "A caller" : names[request.requester] ?? ""
+    }
+
+    /// Returns a phrase about the helper whom a manager has chosen, or nil if there is none.
+    func chosenHelper(of request: DispatchRequest) -> String? {
+        guard let assignment = request.assignment, let name = names[assignment.associate] else {
+            return request.droppedBy.flatMap { names[$0] }.map { "\($0) will not come" }
+        }
+        return assignment.isAccepted ? "\(name) has accepted" : "\(name) has not answered yet"
+    }
+
+    func state(of request: DispatchRequest) -> (text: String, tone: String) {
+        if let concern = request.concern(at: now) { return Self.label(of: concern) }
+        if let assignment = request.assignment {
+            return assignment.isAccepted ? ("Assigned", "good") : ("Offered", "wait")
+        }
+        return switch request.status {
+        case .scheduled: ("Not assigned", "")
+        case .searching: ("Searching", "wait")
+        case .matched: ("Helper found", "good")
+        case .noAssociate: Self.label(of: .unserved)
+        case .cancelled: ("Cancelled", "")
+        }
+    }
+
+    func row(_ request: DispatchRequest) -> DispatchRow {
+        let state = state(of: request)
+        let parts = ["For \(client(of: request)) in \(request.terms.zone)", chosenHelper(of: request)]
+        return DispatchRow(
+            href: request.deskPage,
+            name: request.terms.serviceName,
+            detail: parts.compactMap(\.self).joined(separator: ", "),
+            time: Moment(request.neededAt, now: now),
+            state: state.text,
+            tone: state.tone
+        )
+    }
+
+    func row(_ item: DispatchBoard.Item) -> DispatchRow {
+        switch item.subject {
+        case .request(let request): return row(request)
+        case .order(let view):
+            var row = DispatchRow(view, now: now)
+            if let label = item.concern.map(Self.label) { (row.state, row.tone) = (label.text, label.tone) }
+            return row
+        }
+    }
+
+    private static func label(of concern: DispatchBoard.Concern) -> (text: String, tone: String) {
+        switch concern {
+        case .awaitsStart: ("Ready to start", "warn")
+        case .late: ("Helper is late", "bad")
+        case .associateBusy: ("Helper still busy", "warn")
+        case .unanswered: ("No helper yet", "warn")
+        case .dropped: ("Needs a helper", "warn")
+        case .unserved: ("No helper found", "bad")
+        case .overrun: ("Running long", "warn")
+        case .cashDisputed: ("Cash disputed", "bad")
+        case .overdue: ("Payment overdue", "warn")
+        }
+    }
+
+    static func availability(of associate: EngagedAssociate, isWorking: Bool) -> (text: String, tone: String) {
+        if isWorking { return ("On an order", "wait") }
+        guard associate.isOnline else { return ("Offline", "") }
+        return associate.isReachable ? ("Online", "good") : ("No position", "warn")
+    }
+}
+
+extension DispatchRequest {
+    /// The path of the managers' page.
+    var deskPage: String { "\(DispatchDesk.List.requests.path(terms.organization))/\(id)" }
+}

@@ -1,0 +1,77 @@
+package import DomainCore
+
+/// An organization's unfinished requests and orders at one time.
+package struct DispatchBoard: Sendable {
+    package enum Subject: Sendable {
+        case request(DispatchRequest)
+        case order(OrderView)
+    }
+
+    /// Why a manager should act, most urgent first.
+    package enum Concern: Comparable, Sendable {
+        /// The associate has arrived at a caller, who has no page with the code.
+        case awaitsStart
+        case late
+        /// The assignment is due, and its associate is on another order.
+        case associateBusy
+        /// Nobody can be asked, or the first offer has failed.
+        case unanswered
+        /// The chosen associate will not come.
+        case dropped
+        case unserved
+        case overrun
+        case cashDisputed
+        case overdue
+    }
+
+    package struct Item: Sendable {
+        package let subject: Subject
+        package let concern: Concern?
+        let time: Instant
+
+        /// Whether the work is not due yet.
+        package var isBooking: Bool {
+            if case .request(let request) = subject { request.status == .scheduled } else { false }
+        }
+    }
+
+    /// Those with a concern come first, by urgency. Otherwise the earliest comes first.
+    package let items: [Item]
+    /// False if there were too many to read.
+    package let isComplete: Bool
+
+    init(_ requests: [DispatchRequest], _ orders: [OrderView], isComplete: Bool, at now: Instant) {
+        let waiting = requests.map { Item(subject: .request($0), concern: $0.concern(at: now), time: $0.neededAt) }
+        let running = orders.map {
+            Item(subject: .order($0), concern: $0.order.concern(at: now), time: $0.order.acceptedAt)
+        }
+        items = (waiting + running).sorted { first, second in
+            if first.concern == second.concern { return first.time < second.time }
+            guard let concern = first.concern else { return false }
+            return second.concern.map { concern < $0 } ?? true
+        }
+        self.isComplete = isComplete
+    }
+}
+
+extension DispatchRequest {
+    package func concern(at now: Instant) -> DispatchBoard.Concern? {
+        guard isOpen else { return status == .noAssociate ? .unserved : nil }
+        if let assignment { return assignment.isAccepted && searchFrom <= now ? .associateBusy : nil }
+        if status == .searching, openOffer == nil || offers > 1 { return .unanswered }
+        return droppedBy == nil ? nil : .dropped
+    }
+}
+
+extension Order {
+    fileprivate func concern(at now: Instant) -> DispatchBoard.Concern? {
+        switch status {
+        case .accepted: now > arriveBy ? .late : nil
+        case .arrived: details.isForCaller ? .awaitsStart : nil
+        case .started: now >= overrunAt ?? .latest ? .overrun : nil
+        case .unpaid where billing.payment?.status == .disputed: .cashDisputed
+        case .unpaid, .processing: now >= paymentDueAt ?? .latest ? .overdue : nil
+        case .closed, .cancelled: nil
+        }
+    }
+}

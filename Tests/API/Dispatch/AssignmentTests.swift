@@ -1,0 +1,174 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import KVStore
+import ModelStore
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APIPlatform
+@testable import APITestSupport
+
+extension DispatchAPI {
+    /// Makes a request that starts in so many minutes, and returns its path.
+    func booking(_ service: String, inMinutes minutes: Int, _ members: String = "") async throws -> String {
+        let start = server.platform.services.now.advanced(by: .seconds(minutes * 60))
+        return try await request(service, #", "startsAt": "\#(start)"\#(members)"#)
+    }
+
+    @discardableResult
+    fileprivate func assign(_ request: String, to user: TestUser) async throws -> APIResponse {
+        try await client.send(.put, request + "/assignment", as: mia, body: #"{"associateId": "\#(user.id)"}"#)
+    }
+
+    /// Returns the path at which an associate answers the assignment of a request.
+    fileprivate func assignment(_ request: String) -> String {
+        request.replacing("/dispatch/requests/", with: "/associates/me/assignments/")
+    }
+
+    @discardableResult
+    fileprivate func confirm(_ request: String) async throws -> APIResponse {
+        try await client.send(.post, assignment(request) + "/accept", as: alan)
+    }
+}
+
+/// A manager's offers to a chosen associate.
+@Suite struct AssignmentTests {
+    @Test func aBookingLeavesItsAssociateFreeUntilItIsDue() async throws {
+        try await DispatchAPI.run { api in
+            let service = try await api.service()
+            let request = try await api.booking(service, inMinutes: 3 * 1_440, #", "address": "Zebra Street""#)
+            try await api.shift(api.alan, online: false)
+            for _ in 0..<2 { expect(try await api.assign(request, to: api.alan).status == 200) }
+            expect(try await api.notices(of: api.alan) == ["order-assignment"])
+            expect(try await !api.get("/v1/associates/me", as: api.alan).text.contains("Zebra"))
+            expect(try await api.get(request, as: api.rita).json["assignment"] == .null)
+            try await api.pass(seconds: 20 * 3_600)
+            for _ in 0..<2 { expect(try await api.confirm(request).json["address"].string == "Zebra Street") }
+
+            try await api.shift(api.alan, online: true)
+            _ = try await api.closedOrder(service)
+            try await api.shift(api.alan, online: false)
+            try await api.pass(seconds: 51 * 3_600)
+            expect(try await api.status(of: request) == "scheduled")
+            try await api.pass(seconds: 1_800)
+            expect(try await api.me(api.alan)["order"]["status"].string == "accepted")
+            expect(try await api.notices(of: api.alan).last == "order-due")
+            expect(try await api.client.send(.delete, api.assignment(request), as: api.alan).status == 409)
+        }
+    }
+
+    @Test(arguments: ["expiry", "decline", "withdrawal", "revocation", "leaving", "block"])
+    func theSearchTakesOverWhenAnAssignmentEnds(cause: String) async throws {
+        try await DispatchAPI.run { api in
+            let (request, bea) = (try await api.booking(api.service(), inMinutes: 60), try await api.client.user("bea"))
+            try await api.assign(request, to: api.alan)
+            if cause != "expiry", cause != "decline" { try await api.confirm(request) }
+            switch cause {
+            case "expiry": break
+            case "revocation": _ = try await api.client.send(.delete, request + "/assignment", as: api.mia)
+            case "leaving":
+                _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.alan)
+            case "block": _ = try await api.client.send(.post, "/v1/users/\(api.alan.id)/block")
+            default: _ = try await api.client.send(.delete, api.assignment(request), as: api.alan)
+            }
+            try await api.pass(seconds: 1)
+            expect(try await (api.get(request, as: api.mia).json["assignment"] == .null) == (cause != "expiry"))
+            try await api.pass(seconds: 1_800)
+            expect(try await api.confirm(request).status == (cause == "block" ? 401 : 404))
+            expect(try await api.alerts(of: api.mia).contains("dispatch-declined") == (cause != "revocation"))
+            try await api.engage(bea)
+            expect(try await api.post(api.offer(to: bea) + "/accept", as: bea).status == 200)
+        }
+    }
+
+    @Test(arguments: [true, false]) func aDueAssignmentWaitsForABusyAssociate(finishes: Bool) async throws {
+        try await DispatchAPI.run { api in
+            let service = try await api.service()
+            let order = try await api.order(service).order
+            try await api.start(order)
+            let (older, request) = (try await api.request(service), try await api.request(service))
+            try await api.assign(request, to: api.alan)
+            expect(try await api.confirm(request).json["orderId"] == .null)
+            if finishes {
+                try await api.post(order + "/stop", as: api.alan)
+                try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
+            }
+            try await api.pass(seconds: finishes ? 2 : 1_801)
+            expect(try await api.status(of: request) == (finishes ? "matched" : "searching"))
+            expect(try await api.me(api.alan)["assignments"].array?.count == 0)
+            expect(try await api.get(older, as: api.mia).json["offers"].int == 0)
+        }
+    }
+
+    @Test func anAssignmentReplacesAutomaticOffers() async throws {
+        try await DispatchAPI.run { api in
+            let service = try await api.service()
+            let request = try await api.request(service)
+            let first = try await api.offer(to: api.alan)
+            try await api.assign(request, to: api.alan)
+            try await api.request(service)
+            let second = try await api.offer(to: api.alan)
+            expect(try await api.confirm(request).json["orderId"] != .null)
+            for offer in [first, second] { expect(try await api.post(offer + "/accept", as: api.alan).status == 409) }
+        }
+    }
+
+    @Test func anUnservedRequestCanBeAssignedForADayAndHasNoFee() async throws {
+        try await DispatchAPI.run { api in
+            let service = try await api.service()
+            let promo = #"{"code": "HELLO", "currency": "USD", "amountOff": 300, "budget": 3000}"#
+            expect(try await api.client.send(.post, "/v1/dispatch/promo-codes", body: promo).status == 201)
+            try await api.shift(api.alan, online: false)
+            let request = try await api.request(service, #", "promoCode": "HELLO""#)
+            let (unwanted, forgotten) = (try await api.request(service), try await api.request(service))
+            try await api.pass(seconds: 601)
+            func order(of request: String) async throws -> String {
+                expect(try await api.status(of: request) == "no-associate")
+                try await api.assign(request, to: api.alan)
+                return "/v1/orders/" + (try await api.confirm(request).json["orderId"].string ?? "")
+            }
+            let cancelled = try await order(of: unwanted)
+            try await api.pass(seconds: 300)
+            try await api.post(unwanted + "/cancel", as: api.rita)
+            expect(try await api.status(of: cancelled) == "cancelled")
+
+            let worked = try await order(of: request)
+            try api.move(api.alan, to: 100)
+            try await api.start(worked)
+            expect(try await api.post(worked + "/stop", as: api.alan).json["bill"]["discount"].int == 300)
+            try await api.pass(seconds: 86_400)
+            expect(try await api.assign(forgotten, to: api.alan).code == "illegal-transition")
+        }
+    }
+
+    @Test func onlyAQualifiedAssociateWhoHasConsentedCanBeChosen() async throws {
+        try await DispatchAPI.run { api in
+            let request = try await api.booking(api.service(), inMinutes: 60, #", "skills": ["piano"]"#)
+            let (bea, skills) = (try await api.client.user("bea"), #"{"skills": ["Piano"]}"#)
+            _ = try await api.client.send(.put, "\(api.organization)/associates/\(bea.id)", as: api.mia, body: skills)
+            try await api.engage(api.rita, skills)
+            for user in [api.alan, bea, api.rita, api.mia] {
+                expect(try await api.assign(request, to: user).code == "associate-unavailable")
+            }
+            try await api.engage(api.alan, skills)
+            expect(try await api.assign(request, to: api.alan).status == 200)
+            expect(try await api.client.send(.delete, request + "/assignment", as: api.rita).status == 404)
+            try await api.post(request + "/cancel", as: api.rita)
+            expect(try await api.me(api.alan)["assignments"].array?.count == 0)
+        }
+    }
+
+    @Test(arguments: [true, false]) func aBookingSearchesUntilItsStart(isUpgraded: Bool) async throws {
+        try await DispatchAPI.run { api in
+            if !isUpgraded { api.server.backend.level = 6 }
+            let request = try await api.booking(api.service(), inMinutes: 60)
+            for seconds in [1_801, 1_740] { try await api.pass(seconds: seconds) }
+            expect(try await api.status(of: request) == (isUpgraded ? "searching" : "no-associate"))
+            try await api.pass(seconds: 60)
+            expect(try await api.status(of: request) == "no-associate")
+            expect(try await api.assign(request, to: api.alan).code == (isUpgraded ? nil : "upgrade-not-finished"))
+        }
+    }
+}

@@ -1,0 +1,143 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import KVStore
+import ModelStore
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APIPlatform
+@testable import APITestSupport
+
+/// The managers' board, requests for callers, and who may offer a service.
+@Suite struct BoardTests {
+    private static let caller = #", "callerName": "Edna Zebra", "contactPhone": "+49 30 901820""#
+
+    @Test(arguments: [true, false]) func theBoardPutsWhatNeedsAttentionFirst(isIndexed: Bool) async throws {
+        try await DispatchAPI.run { api in
+            if isIndexed {
+                try await Backfills(api.server.platform.services.database, capabilities: [DispatchCapability.self])
+                    .complete()
+            }
+            let service = try await api.service()
+            _ = try await api.booking(service, inMinutes: 1_440)
+            _ = try await api.order(service)
+            try await api.request(service)
+            try await api.pass(seconds: 1_801)
+            try await api.request(service)
+            let mia = try await api.browser("mia")
+            for path in ["", "/board", "/orders", "/requests"] {
+                let text = try await mia.open(api.scene + path).text
+                let states = text.matches(of: #/Helper is late|No helper \w+|Not assigned/#).map { String($0.output) }
+                #expect(states == ["Helper is late", "No helper yet", "No helper found", "Not assigned"])
+            }
+            try await mia.open(api.scene + "/orders?list=cancelled").shows("This list is empty")
+        }
+    }
+
+    @Test func aManagerEntersABookingAndOffersItFromTheBoard() async throws {
+        try await DispatchAPI.run { api in
+            let service = try await api.service()
+            let (mia, alan) = (try await api.browser("mia"), try await api.browser("alan"))
+            let form = try await mia.open(api.scene + "/requests/new").form()
+            let start = api.server.platform.services.now.advanced(by: .seconds(86_400)).description.prefix(16)
+            var typed = ["serviceId": service, "callerName": "Edna", "when": "later", "startsAt": String(start)]
+            expect(try await mia.send(form, typed).status == 422)
+            typed["place"] = "47, 8"
+            let page = try await mia.send(form, typed).address
+            try await mia.take("assign", on: page, ["associateId": api.alan.id]).shows("For Edna", "Offered")
+            try await alan.take("confirm", on: "/associate").shows("Booked", "End my work and leave")
+            try await mia.open(page).shows("has accepted")
+            _ = try await alan.take("drop", on: "/associate")
+            try await mia.open(api.scene).shows("Needs attention", "will not come")
+            try await mia.take("erase", on: page + "/erase").shows("A caller", "Cancelled")
+        }
+    }
+
+    @Test func aCallerIsTheBuyerAndBlocksNobody() async throws {
+        try await DispatchAPI.run { api in
+            let service = try await api.service()
+            expect(try await api.ask(service, Self.caller).status == 403)
+            expect(try await api.ask(service, by: api.mia, Self.caller + #", "promoCode": "A""#).status == 422)
+            let request = try await api.request(service, by: api.mia, Self.caller)
+            let accepted = try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan)
+            let order = "/v1/orders/" + (accepted.json["id"].string ?? "")
+            for step in ["arrive", "start"] {
+                expect(try await api.post("\(order)/\(step)", as: api.mia, "{}").status == 200)
+            }
+            try await api.post(order + "/stop", as: api.alan)
+            try await api.pass(seconds: 301)
+            for members in ["", Self.caller] { expect(try await api.ask(service, by: api.mia, members).status == 201) }
+            expect(try await api.client.send(.delete, request + "/caller", as: api.mia).code == "open-orders")
+
+            let paid = try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
+            expect(try await api.post(order + "/refunds", as: api.mia, #"{"amount": 100}"#).status < 300)
+            for _ in 0..<2 {
+                expect(try await api.client.send(.delete, request + "/caller", as: api.mia).status == 204)
+            }
+            for path in [request, order] { expect(try await !api.get(path, as: api.mia).text.contains("Zebra")) }
+            let invoice = "/v1/invoices/" + (paid.json["invoiceId"].string ?? "")
+            expect(try await api.get(invoice, as: api.mia).text.contains("Edna Zebra"))
+            try await api.pass()
+        }
+    }
+
+    @Test func aRequestShowsItsContactNumberOnlyToItsRequester() async throws {
+        try await DispatchAPI.run { api in
+            let request = try await api.request(api.service(), #", "contactPhone": "+49 30 901820""#)
+            expect(try await api.get(request, as: api.rita).json["contactPhone"].string == "+4930901820")
+            for path in [request, "/v1/dispatch/requests"] {
+                expect(try await !api.get(path, as: api.mia).text.contains("+4930"))
+            }
+        }
+    }
+
+    @Test func aPausedServiceTakesNoRequestsAndFinishesItsWork() async throws {
+        try await DispatchAPI.run { api in
+            let (service, mia) = (try await api.service(), try await api.browser("mia"))
+            try await api.request(service)
+            try await mia.take("pause", on: api.scene + "/board").shows("Paused")
+            try await mia.send(mia.open("\(api.scene)/services/\(service)").form(), ["name": "Joy"]).shows(
+                "Joy",
+                "Paused"
+            )
+            expect(try await api.ask(service).code == "service-paused")
+            expect(try await api.list("id", "/v1/services?latitude=47&longitude=8", as: api.rita) == [])
+            expect(try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan).status == 200)
+            _ = try await mia.take("resume", on: api.scene + "/board")
+            expect(try await api.ask(service).status == 201)
+        }
+    }
+
+    @Test func anUnfinishedUpgradeStoresNoCallerAndNoPause() async throws {
+        try await DispatchAPI.run { api in
+            api.server.backend.level = 6
+            let service = try await api.service()
+            expect(try await api.ask(service, by: api.mia, Self.caller).code == "upgrade-not-finished")
+            _ = try await api.browser("mia").take("pause", on: api.scene + "/board")
+            expect(try await api.ask(service).status == 201)
+        }
+    }
+
+    @Test func onlyTheCharityCreatesServicesOnItsSite() async throws {
+        try await DispatchAPI.run { api in
+            let path = "/v1/organizations/\(api.rita.id)/services"
+            let body = #"{"name": "Cheer", "currency": "USD", "zones": \#(DispatchAPI.zones)}"#
+            let earlier = try await api.post(path, as: api.rita, body).json["id"].string ?? ""
+            let charity = api.organization.dropFirst("/v1/organizations/".count)
+            try await api.client.configure("site.organization", "\"\(charity)\"")
+            expect(try await api.post(path, as: api.rita, body).status == 403)
+            expect(try await api.browser("rita").open("/dispatch/\(api.rita.id)/services/new").status == 403)
+            expect(try await api.ask(earlier, by: api.alan).status == 201)
+            _ = try await api.service()
+        }
+    }
+
+    @Test func aRemovedAssociateIsNotToldToWait() async throws {
+        try await DispatchAPI.run { api in
+            _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.mia)
+            try await api.browser("alan").open("/associate").shows("You no longer work for any organization")
+        }
+    }
+}
