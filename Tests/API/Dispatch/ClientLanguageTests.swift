@@ -35,7 +35,11 @@ private struct Proofreader {
     }
 
     @discardableResult
-    func read(_ page: Browser.Window, status: Int = 200, at location: SourceLocation = #_sourceLocation) -> Browser.Window {
+    func read(
+        _ page: Browser.Window,
+        status: Int = 200,
+        at location: SourceLocation = #_sourceLocation
+    ) -> Browser.Window {
         #expect(page.status == status && page.headers[.contentLanguage] == language.rawValue, sourceLocation: location)
         // The names of months come from tables of their own.
         let html = page.html.replacing(#/<time.*?</time>|Name of \w+|&\w+;/#, with: " ")
@@ -106,13 +110,18 @@ private struct Proofreader {
 
     @Test func aManagerKeepsEnglishAndTheStaffMenu() async throws {
         try await DispatchAPI.run { api in
-            let (service, mia, rita) = (try await api.service(), try await api.browser("mia"), try await api.browser("rita"))
+            let (service, mia, rita) = (
+                try await api.service(), try await api.browser("mia"), try await api.browser("rita")
+            )
             let page = String(try await api.closedOrder(service).dropFirst("/v1".count))
             let invoice = try await mia.follow("-000001", on: mia.open(page + "?lang=de")).address
             let request = try await api.request(service).replacing("/v1/dispatch", with: "/helpers")
             for path in [page, page + "/history", invoice, request] {
                 let shown = try await mia.open(path)
-                #expect(shown.headers[.contentLanguage] == "en" && shown.html.contains(api.scene + "/services"), "\(path)")
+                #expect(
+                    shown.headers[.contentLanguage] == "en" && shown.html.contains(api.scene + "/services"),
+                    "\(path)"
+                )
                 expect(try await !rita.open(path).html.contains(api.scene))
             }
             try await mia.take("refund", on: page, ["amount": "x"]).shows("Please enter an amount")

@@ -9,13 +9,19 @@ import Testing
 
 extension Browser {
     fileprivate func feed(of page: String) async throws -> String {
-        String(try #require(try await open(page).html.firstMatch(of: #/data-feed="([^"]*)"/#)?.1, "\(page) is not live"))
+        String(
+            try #require(try await open(page).html.firstMatch(of: #/data-feed="([^"]*)"/#)?.1, "\(page) is not live")
+        )
     }
 }
 
 @Suite struct OrderPageTests {
     /// Expects that a change makes a page load again in each browser that has it open.
-    private func expectReload(of page: String, in browsers: [Browser], after change: () async throws -> Void) async throws {
+    private func expectReload(
+        of page: String,
+        in browsers: [Browser],
+        after change: () async throws -> Void
+    ) async throws {
         var feeds: [String] = []
         for browser in browsers { feeds.append(try await browser.feed(of: page)) }
         try await change()
@@ -59,7 +65,9 @@ extension Browser {
 
     @Test func theClientCanBeCalledOnlyWhileTheOrderRuns() async throws {
         try await DispatchAPI.run { api in
-            let (rita, alan, mia) = (try await api.browser("rita"), try await api.browser("alan"), try await api.browser("mia"))
+            let (rita, alan, mia) = (
+                try await api.browser("rita"), try await api.browser("alan"), try await api.browser("mia")
+            )
             _ = try await rita.send(rita.open("/me/settings").form(), ["phone": "+49 30 901820"])
             let form = try await rita.open("/helpers/services/\(try await api.service())?place=47,8").form()
             let request = try await rita.send(form).address

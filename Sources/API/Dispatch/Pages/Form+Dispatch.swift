@@ -9,7 +9,11 @@ extension Form {
     mutating func fee(_ name: String, _ label: String, in currency: Currency) -> Int64? {
         guard let amount = amount(name, label, in: currency, allowingZero: true) else { return nil }
         guard BillPrices.fees.contains(amount) else {
-            refuse(name, label, tr("Please enter at most \(MoneyText.short(Money(BillPrices.fees.upperBound, currency)))."))
+            refuse(
+                name,
+                label,
+                tr("Please enter at most \(MoneyText.short(Money(BillPrices.fees.upperBound, currency))).")
+            )
             return nil
         }
         return amount
@@ -45,7 +49,10 @@ extension Form {
             DispatchText.decimal(range.lowerBound, digits: digits),
             DispatchText.decimal(range.upperBound, digits: digits)
         )
-        let advice = digits == 0 ? tr("Please enter a whole number from \(least) to \(most).") : tr("Please enter a number from \(least) to \(most).")
+        let advice =
+            digits == 0
+            ? tr("Please enter a whole number from \(least) to \(most).")
+            : tr("Please enter a number from \(least) to \(most).")
         refuse(name, label, advice)
         return nil
     }

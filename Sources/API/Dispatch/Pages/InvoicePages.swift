@@ -23,8 +23,8 @@ struct InvoicePages: PageGroup {
         [
             PageRoute(DispatchDesk.List.invoices.pattern, for: .users, show: showAll),
             PageRoute("/invoices/{invoice}", for: .users, show: show).sharedWithManagers { call in
- try await platform.invoices.seller(of: call.id("invoice"))
-},
+                try await platform.invoices.seller(of: call.id("invoice"))
+            },
             document("/invoices/{invoice}/print", .invoice),
             document("/invoices/{invoice}/invoice.pdf", .invoicePDF),
         ]
@@ -95,7 +95,9 @@ struct InvoicePages: PageGroup {
 }
 
 extension Invoice {
-    fileprivate var heading: String { correction == nil ? tr("Invoice \(number.description)") : tr("Credit note \(number.description)") }
+    fileprivate var heading: String {
+        correction == nil ? tr("Invoice \(number.description)") : tr("Credit note \(number.description)")
+    }
     fileprivate var page: String { "/invoices/\(id)" }
 
     fileprivate var paymentMethod: String? {

@@ -42,7 +42,8 @@ struct OrderStatusText: Sendable {
             (tr("Ask \(requester) for the code"), tr("Entering the code starts the work and the timer."))
         case (.arrived, .requester): (tr("\(helper) has arrived"), tr("Give the code when the work should start."))
         case (.arrived, .manager): ("\(helper) has arrived", "The work starts when \(requester) gives the code.")
-        case (_, .associate): (tr("You are at work"), tr("Stop when it is done. Time is rounded up to the next minute."))
+        case (_, .associate):
+            (tr("You are at work"), tr("Stop when it is done. Time is rounded up to the next minute."))
         case (_, .requester): (tr("\(helper) is at work"), tr("Either of you can stop it when it is done."))
         case (_, .manager): ("\(helper) is at work", "Either of them can stop it when it is done. You can too.")
         }
@@ -111,7 +112,9 @@ struct OrderStatusText: Sendable {
     }
 
     private static func cashReturn(_ view: OrderView) -> String {
-        if view.order.billing.cashGuarantor != nil { return tr("The manager who confirmed the cash returns it by hand.") }
+        if view.order.billing.cashGuarantor != nil {
+            return tr("The manager who confirmed the cash returns it by hand.")
+        }
         return view.role == .associate ? tr("You return it in cash.") : tr("\(view.associate.name) returns it in cash.")
     }
 
@@ -182,7 +185,9 @@ extension DispatchRow {
             detail: detail,
             time: Moment(order.acceptedAt, now: now)
         )
-        if order.endedAt != nil, order.status != .cancelled { amount = MoneyText.exact((order.billing.net ?? order.bill).money) }
+        if order.endedAt != nil, order.status != .cancelled {
+            amount = MoneyText.exact((order.billing.net ?? order.bill).money)
+        }
         let label = OrderStatusText.label(of: order)
         (state, tone) = (label.0, label.1)
     }

@@ -114,7 +114,9 @@ package struct PageDispatcher: Sendable {
                 return try await serve(route, request, context, visitor)
             }
             return try await PageLanguage.$current.withValue(.english) {
-                try await PageLanguage.$isNegotiated.withValue(false) { try await serve(route, request, context, visitor) }
+                try await PageLanguage.$isNegotiated.withValue(false) {
+                    try await serve(route, request, context, visitor)
+                }
             }
         } catch {
             return await problem(error, request, context, visitor)
@@ -122,7 +124,12 @@ package struct PageDispatcher: Sendable {
     }
 
     /// Enters the organization of a shared page's record if the visitor manages it, and returns whether they do.
-    private func enterAsManager(_ route: PageRoute, _ request: Request, _ context: APIContext, _ visitor: Visitor) async throws -> Bool {
+    private func enterAsManager(
+        _ route: PageRoute,
+        _ request: Request,
+        _ context: APIContext,
+        _ visitor: Visitor
+    ) async throws -> Bool {
         guard let lookUp = route.organization, let platform, let actor = try? context.actor() else { return false }
         let call = PageCall(request: request, context: context, visitor: visitor, form: Form(for: visitor), query: [:])
         guard let organization = try await lookUp(call),
@@ -133,25 +140,30 @@ package struct PageDispatcher: Sendable {
         return true
     }
 
-    private func serve(_ route: PageRoute, _ request: Request, _ context: APIContext, _ visitor: Visitor) async throws -> Response {
-            let query = URLText.fields(request.uri.query ?? "")
-            if request.isRead {
-                let suggested = query.filter { field in route.kept.contains { Form.name(field.key, isLike: $0) } }
-                var call = PageCall(
-                    request: request,
-                    context: context,
-                    visitor: visitor,
-                    form: Form(for: visitor, suggested),
-                    query: query
-                )
-                call.form.fileBytesLimit = route.attachments?.bytesLimit
-                FormDraft(names: route.drafted, request: request, isSecure: sessions.isSecure).restore(&call.form)
-                guard let show = route.show else { throw Problem.notFound() }
-                if let other = try signInRedirect(route.access, call) { return await response(other, call) }
-                if let platform { try await PageScope.enterPath(of: call, platform) }
-                return await response(try await confirmingLogin(call, show), call)
-            }
-            return try await handleSubmission(route, request, context, visitor, query)
+    private func serve(
+        _ route: PageRoute,
+        _ request: Request,
+        _ context: APIContext,
+        _ visitor: Visitor
+    ) async throws -> Response {
+        let query = URLText.fields(request.uri.query ?? "")
+        if request.isRead {
+            let suggested = query.filter { field in route.kept.contains { Form.name(field.key, isLike: $0) } }
+            var call = PageCall(
+                request: request,
+                context: context,
+                visitor: visitor,
+                form: Form(for: visitor, suggested),
+                query: query
+            )
+            call.form.fileBytesLimit = route.attachments?.bytesLimit
+            FormDraft(names: route.drafted, request: request, isSecure: sessions.isSecure).restore(&call.form)
+            guard let show = route.show else { throw Problem.notFound() }
+            if let other = try signInRedirect(route.access, call) { return await response(other, call) }
+            if let platform { try await PageScope.enterPath(of: call, platform) }
+            return await response(try await confirmingLogin(call, show), call)
+        }
+        return try await handleSubmission(route, request, context, visitor, query)
     }
 
     /// Handles a form submission.
