@@ -63,8 +63,9 @@ import Testing
             let request = try await api.request(service, by: api.mia, Self.caller)
             let accepted = try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan)
             let order = "/v1/orders/" + (accepted.json["id"].string ?? "")
+            let code = try await api.get(order, as: api.mia).json["code"].string ?? ""
             for step in ["arrive", "start"] {
-                expect(try await api.post("\(order)/\(step)", as: api.mia, "{}").status == 200)
+                expect(try await api.post("\(order)/\(step)", as: api.mia, #"{"code": "\#(code)"}"#).status == 200)
             }
             try await api.post(order + "/stop", as: api.alan)
             try await api.pass(seconds: 301)

@@ -1,6 +1,7 @@
 """The pages of dispatch in each of their states, and a fixture that sets those up through the API."""
 
 import base64
+import contextlib
 import datetime
 import hmac
 import json
@@ -9,9 +10,34 @@ import time
 from harness import Client, random_key, wait_for
 
 from .sample import HOSTILE, LONG, Person, moment
+from .steps import PHONE
 
 SOCIAL_KEY = random_key()
 PRICES = {"currency": "USD", "minuteFee": 40, "cancelFee": 500, "taxBasisPoints": 800, "minimumMinutes": 60}
+
+
+@contextlib.contextmanager
+def step(number, name):
+    try:
+        yield
+    except Exception as error:
+        error.add_note(f"in step {number}: {name}")
+        raise
+
+
+def appears(visitor, text):
+    """Waits for a text without touching the page."""
+    visitor.page.locator("main").get_by_text(text).locator("visible=true").first.wait_for()
+
+
+def fill(visitor, fields):
+    for label, text in fields.items():
+        visitor.page.get_by_label(label, exact=True).fill(text)
+
+
+def phone(scene, person, latitude):
+    place = {"latitude": latitude, "longitude": 8.5, "accuracy": 8}
+    return scene.visitor(person, width=PHONE, geolocation=place, permissions=["geolocation"])
 
 
 def social_post(cluster, post_id, text):
@@ -90,6 +116,7 @@ def pages(sample):
     manager.post(f"/v1{closed}/refunds", {"amount": 100, "reason": HOSTILE})
     earner.post("/v1/associates/me/payouts", {"amount": 500, "currency": "USD", "bankAccount": LONG})
     searching, later = agency.ask(eve, **details)["id"], agency.ask(eve, startsAt=moment(3, 9))["id"]
+    manager.must("PUT", f"/v1/dispatch/requests/{later}/assignment", {"associateId": driver.id})
     social_post(cluster, "looks", HOSTILE)
     hana.post(
         "/v1/dispatch/promo-codes",
@@ -122,8 +149,11 @@ def pages(sample):
         ("dispatch-service", manager, f"{desk}/services/{agency.service}"),
         ("dispatch-helpers", manager, f"{desk}/helpers"),
         ("dispatch-helper", manager, f"{desk}/helpers/new"),
-        ("dispatch-requests", manager, f"{desk}/requests"),
-        ("dispatch-orders", manager, f"{desk}/orders"),
+        ("dispatch-board", manager, f"{desk}/board"),
+        ("dispatch-assign", manager, f"{desk}/requests/{searching}"),
+        ("dispatch-caller", manager, f"{desk}/requests/new"),
+        ("dispatch-requests", manager, f"{desk}/board?list=requests"),
+        ("dispatch-orders", manager, f"{desk}/board?list=recent"),
         ("dispatch-invoices", manager, f"{desk}/invoices"),
         ("dispatch-codes", hana, "/console/dispatch"),
         ("dispatch-all-services", hana, "/console/dispatch/services"),

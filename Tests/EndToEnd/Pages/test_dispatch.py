@@ -1,22 +1,12 @@
 """Journeys through dispatch at phone width. They start at the start page and follow only links."""
 
-import contextlib
 import re
 
 from harness import PASSWORD, wait_for
 
-from .dispatch import Agency, social_post
+from .dispatch import Agency, appears, fill, phone, social_post, step
 from .sample import Person
 from .steps import GOOD, PHONE, enter_card, mailed_link, reach_card_page, wait_for_heading
-
-
-@contextlib.contextmanager
-def step(number, name):
-    try:
-        yield
-    except Exception as error:
-        error.add_note(f"in step {number}: {name}")
-        raise
 
 
 def start_at(visitor, link):
@@ -24,16 +14,6 @@ def start_at(visitor, link):
     wait_for(lambda: f">{link}</a>" in visitor.go("/").text(), f"the start page has the link {link}")
     visitor.page.get_by_role("link", name=link, exact=True).click()
     visitor.page.wait_for_load_state()
-
-
-def appears(visitor, text):
-    """Waits for a text without touching the page."""
-    visitor.page.locator("main").get_by_text(text).locator("visible=true").first.wait_for()
-
-
-def fill(visitor, fields):
-    for label, text in fields.items():
-        visitor.page.get_by_label(label, exact=True).fill(text)
 
 
 def go_online(visitor):
@@ -46,11 +26,6 @@ def rate(visitor, score, comment):
     visitor.page.get_by_label(str(score), exact=True).check()
     visitor.page.get_by_label("Comment").fill(comment)
     visitor.press("Send the rating")
-
-
-def phone(scene, person, latitude):
-    place = {"latitude": latitude, "longitude": 8.5, "accuracy": 8}
-    return scene.visitor(person, width=PHONE, geolocation=place, permissions=["geolocation"])
 
 
 def test_dispatch_takes_an_order_through_all_19_steps(scene, hana):
@@ -209,7 +184,7 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         ada.press("Pay $20")
         ivo.press("I did not receive it")
         appears(ada, "A manager will decide")
-        mia.navigate("Orders")
+        mia.navigate("Board")
         mia.sees("Cash disputed")
         mia.follow("Repairs")
         mia.press("The cash was paid")
@@ -230,8 +205,7 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         ivo.sees("you owe nothing")
         ivo.navigate("Shift")
         work()
-        mia.follow("All orders")
-        mia.navigate("Requests")
+        mia.follow("Back to the board")
         mia.follow("Repairs")
         mia.expand("Waive the bill")
         fill(mia, {"Reason": "On the house"})
@@ -242,7 +216,7 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         ask()
         ivo.follow("See the offer")
         ivo.press("Decline")
-        mia.follow("All orders")
+        mia.follow("Back to the board")
         mia.navigate("Invoices")
         mia.follow(re.compile(r"^\d{4}$"))
         mia.follow("Credit note")
