@@ -15,7 +15,20 @@ import sys
 import time
 import typing
 
-from promises import backups, books, closed, homes, libraries, openapi, queued, reimports, site, surface, symbols
+from promises import (
+    backups,
+    books,
+    closed,
+    homes,
+    libraries,
+    openapi,
+    order_books,
+    queued,
+    reimports,
+    site,
+    surface,
+    symbols,
+)
 from promises.comparison import Comparison
 from promises.contents import play_all
 from promises.folder import Folder, label
@@ -119,6 +132,11 @@ def check_closed(folder, player):
     return report(folder, "closed", breaks), compared
 
 
+def check_orders(folder, player):
+    breaks, compared = yield from order_books.breaks(player)
+    return report(folder, "orders", breaks), compared
+
+
 def check_follower(folder, player):
     with backups.following(player):
         histories = [each for each in (player.deployment.directory / "backups").iterdir() if each.is_dir()]
@@ -180,6 +198,7 @@ SHARED = {
     "operator": (check_operator, "options.json.xz"),
     "books": (check_books, "start.json"),
     "imports": (check_imports, "start.json"),
+    "orders": (check_orders, closed.FILE),
     "closed": (check_closed, closed.FILE),
     "site": (check_site, "tables.json"),
 }
@@ -197,6 +216,8 @@ class Job(typing.NamedTuple):
 def applies(folder, name):
     if name == "finalized":
         return folder.start.get("sameWhenFinalized", False)
+    if name == "orders":
+        return folder.path.name == order_books.RELEASE
     if name == "imports":
         return folder.path.name in reimports.RELEASES
     # Only a record of additions has a continuous backup, and its books need no backfill.

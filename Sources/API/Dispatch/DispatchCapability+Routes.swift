@@ -5,7 +5,7 @@ package import DomainDispatch
 extension DispatchCapability: RouteProvider, ProblemProvider {
     package static let routeGroups: [any RouteGroup.Type] =
         MatchingRoutes.groups + [OrderRoutes.self] + BillingRoutes.groups + [
-            FeedbackRoutes.self, DispatchAdminRoutes.self,
+            OrderTaxRoutes.self, FeedbackRoutes.self, DispatchAdminRoutes.self,
         ]
 
     package static let problems: [ProblemKind] =

@@ -5,7 +5,7 @@ package enum DispatchFeature: PageFeature {
     package static let pageGroups: [any PageGroup.Type] = [
         AskPages.self, AssociateMoneyPages.self, AssociatePages.self, DispatchConsolePages.self,
         DispatchModerationPages.self, DispatchRequestPages.self, EngagementPages.self, InvoicePages.self,
-        OrderListPages.self, OrderPages.self, PositionPages.self, ServicePages.self,
+        OrderListPages.self, OrderPages.self, OrderTaxPages.self, PositionPages.self, ServicePages.self,
         AssigningPages.self, BoardPages.self, CallerPages.self,
     ]
 }

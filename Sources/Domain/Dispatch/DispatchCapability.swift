@@ -31,7 +31,7 @@ package enum DispatchCapability: NotificationProvider, SettingsProvider, Persona
 
     package static let tables = MatchingPart.tables + Orders.tables + OrderFeedbacks.tables + BillingPart.tables
 
-    package static let backfillScans = [EarlierOrders.scan, Order.debtScan]
+    package static let backfillScans = [EarlierOrders.scan, Order.debtScan] + EarlierMovements.scans
 
     package static func verificationRules() -> [any VerificationRule] {
         MatchingPart.verificationRules() + [OrderRule(), FeedbackRule()] + BillingPart.verificationRules()

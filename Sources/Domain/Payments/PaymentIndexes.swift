@@ -20,7 +20,7 @@ extension Payment: TableRecord {
             value: .record(Payment.self),
             personalData: .retained("the books: amounts, and ids of Gala and the gateway")
         ),
-        indexes: [byID],
+        indexes: [byID, ofOrderByIntent],
         key: { PaymentKeys.payment($0.id, of: $0.payer) }
     )
 }

@@ -37,6 +37,8 @@ extension PaymentsCapability {
     private static let paymentTables: [any DeclaredTables] = [
         Payment.table,
         DeclinedCard.table,
+        OrderMovement.table,
+        CollectedTax.table,
         TableDeclaration(
             .topUps,
             "top-ups",

@@ -7,6 +7,6 @@ extension PaymentsCapability: CarryOverProvider {
         "event-payouts", "disputes", "payments", "unmatched-intents", "refunds", "spent-funds", "open-refund-counts",
         "guest-liabilities", "payout-flags", "balance-entries", "card-declines", "unmatched-charges",
         "associate-payouts", "rebuilt-charges", "fee-reserves", "gateway-payouts", "gateway-payout-lines",
-        "gateway-payout-shares", "banked-funds",
+        "gateway-payout-shares", "banked-funds", "order-movements", "collected-tax",
     ]
 }

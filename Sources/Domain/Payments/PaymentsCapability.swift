@@ -44,10 +44,15 @@ package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
     }
 
     package static func verificationRules() -> [any VerificationRule] {
-        [TopUpSums(), PaymentSums(), ReconciliationRule(), DebtSums(), FeeSums(), GatewayPayoutRule()]
+        [
+            TopUpSums(), PaymentSums(), ReconciliationRule(), DebtSums(), FeeSums(), GatewayPayoutRule(),
+            OrderMovementRule(),
+        ]
     }
 
-    package static let backfillScans = [GatewayPayout.backfillScan, ReconciliationProgress.beginScan]
+    package static let backfillScans = [
+        GatewayPayout.backfillScan, ReconciliationProgress.beginScan, OrderMovement.feeScan,
+    ]
 
     package static let requestSubjects = [
         RequestSubjectRule(.topUp, named: "top-up", record: TopUp.self, at: WalletKeys.topUp) {

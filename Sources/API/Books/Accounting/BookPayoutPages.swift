@@ -139,8 +139,9 @@ struct BookPayoutPages: OrganizerPageGroup {
         ]
         guard let whole = payout.whole else { return own }
         let rest = [
+            ("Orders, less their refunds, chargebacks and fees", whole.orders),
             ("Stripe’s account fees", -whole.accountFees),
-            ("Wallet top-ups and other money of this site", whole.unassigned),
+            ("Wallet top-ups and other money of this site", whole.unassigned - whole.orders),
             ("Not listed by Stripe", whole.unexplained),
         ]
         return own + rest.filter { $1 != 0 }.map { BookFigure($0, $1, currency) }

@@ -22,10 +22,13 @@ struct BookPeriodView: Sendable {
 
         init(_ line: BookLine, _ period: BookPeriod, _ donors: [UInt64: String]) {
             let isReversal =
-                line.kind == .gift || line.kind == .giftAid && line.asset == .receivable
-                ? line.money.amount < 0
-                : line.money.amount > 0
-                    && [.refund, .chargeback, .fee, .deposit, .payout, .giftAidPayment].contains(line.kind)
+                switch line.kind {
+                case .gift, .tax, .commission: line.money.amount < 0
+                case .giftAid: line.asset == .receivable && line.money.amount < 0
+                case .refund, .chargeback, .fee, .deposit, .payout, .giftAidPayment, .orderChargeback, .discount:
+                    line.money.amount > 0
+                default: false
+                }
             what = line.kind.label + (line.isTicketRefund ? " of tickets" : "") + (isReversal ? ", reversed" : "")
             let when = line.bookedOn.bookDay + (line.date == line.bookedOn ? "" : ", for " + line.date.bookDay)
             details = [
@@ -33,7 +36,9 @@ struct BookPeriodView: Sendable {
                 line.gatewayID,
             ]
             .compactMap(\.self).joined(separator: " · ")
-            amount = MoneyText.exact(line.money)
+            // Between a helper and the bank, the sign is that on the bank statement.
+            let sign: Int64 = line.asset == .helpers && line.kind.account == .bank ? -1 : 1
+            amount = MoneyText.exact(Money(sign * line.money.amount, line.money.currency))
         }
     }
 
@@ -67,7 +72,7 @@ struct BookPeriodView: Sendable {
             explanation = Self.explanation(of: summary.period.payout)
             return
         }
-        accounts = Self.results(summary) + summary.accounts.filter(\.account.isAsset).map { Self.section($0, visit) }
+        accounts = Self.results(summary) + summary.accounts.filter(\.account.hasSection).map { Self.section($0, visit) }
         causes = Self.causes(summary)
         let isMonth = first.day == 1 && last == first.lastOfMonth
         heading = isMonth ? first.bookMonth : "\(first.bookDay) to \(last.bookDay)"
@@ -128,24 +133,22 @@ struct BookPeriodView: Sendable {
 
     private static func section(_ account: BookSummary.Account, _ visit: BooksVisit) -> Section {
         let (currency, isCarried) = (account.currency, account.account.isCarried)
-        var figures = isCarried ? [BookFigure("Opening balance", account.opening, currency)] : []
+        let sign: Int64 = account.account.isOwed ? -1 : 1
+        var figures = isCarried ? [BookFigure("Opening balance", sign * account.opening, currency)] : []
         for kind in BookLine.Kind.allCases {
             guard let amount = account.movements[kind] else { continue }
-            figures.append(
-                BookFigure(
-                    kind.account == .bank ? kind.label + "s" : kind.account.label,
-                    amount,
-                    currency
-                )
-            )
+            figures.append(BookFigure(kind.sumLabel, sign * amount, currency))
         }
-        figures.append(BookFigure(isCarried ? "Closing balance" : "Total", account.closing, currency, isSum: true))
+        figures.append(
+            BookFigure(isCarried ? "Closing balance" : "Total", sign * account.closing, currency, isSum: true)
+        )
         let isAtGateway = account.account == .online && visit.ownsGateway
         return Section(name: isAtGateway ? "Held by Stripe" : account.account.label, figures: figures)
     }
 }
 
 extension BookAccount {
-    fileprivate var isAsset: Bool { isCarried || self == .bank || self == .elsewhere }
-    fileprivate var isIncomeOrExpense: Bool { !isAsset && ![.opening, .conversions, .unassigned].contains(self) }
+    fileprivate var isOwed: Bool { self == .helpers || self == .tax }
+    fileprivate var hasSection: Bool { isCarried || isOwed || self == .bank || self == .elsewhere }
+    fileprivate var isIncomeOrExpense: Bool { !hasSection && ![.opening, .conversions, .unassigned].contains(self) }
 }

@@ -195,7 +195,9 @@ package struct BookRoutes: RouteGroup {
         [
             .choice("account", accountNames) { $0.account.name }, .text("code", .orNull) { $0.code },
             .currency("currency") { $0.currency },
-            .integer("opening", "0 for all accounts but `online`, `undeposited` and `receivable`.") { $0.opening },
+            .integer("opening", "0 for all accounts but `online`, `undeposited`, `receivable` and `helpers`.") {
+                $0.opening
+            },
             .integer("debits") { $0.debits }, .integer("credits") { $0.credits }, .integer("closing") { $0.closing },
             .integer("tickets", .orAbsent, "The part of `refunds` that is for tickets.") {
                 $0.ticketRefunds == 0 ? nil : $0.ticketRefunds

@@ -58,6 +58,10 @@ extension BookAccount {
         case .otherIncome: "Other income at Stripe"
         case .conversions: "Currency conversions"
         case .unassigned: "Wallets, reserves and unassigned money"
+        case .helpers: "Owed to helpers"
+        case .tax: "Tax owed on orders"
+        case .commission: "Commission on orders"
+        case .discounts: "Discounts on orders"
         case .gifts, .tickets, .refunds, .chargebacks: CountText.capital(name)
         }
     }
@@ -69,7 +73,20 @@ extension BookLine.Kind {
         case .giftAid: "Gift Aid"
         case .giftAidPayment: "Gift Aid payment"
         case .history, .otherIncome, .unassigned: account.label
+        case .orderRefund: "Order refund"
+        case .orderChargeback: "Order chargeback"
+        case .helperPayout: "Helper payout"
+        case .walletRepayment: "Wallet repayment"
         default: CountText.capital(name)
+        }
+    }
+
+    /// The label of the sum of such lines.
+    var sumLabel: String {
+        switch account {
+        case .bank, .helpers: label + "s"
+        case .tax: "Tax on orders"
+        default: account.label
         }
     }
 }

@@ -75,6 +75,9 @@ package struct GatewayPayoutRoutes: RouteGroup {
             .integer("amount", "As on the bank statement.") { $0.amount },
             .integer("accountFees", "Fees that belong to no payment.") { $0.accountFees },
             .integer("unassigned", "Other transactions that belong to no event, such as top-ups.") { $0.unassigned },
+            .integer("orders", .orAbsent, "For the site's charity, the part of `unassigned` that is for orders.") {
+                $0.orders == 0 ? nil : $0.orders
+            },
             .integer("unexplained", "What the gateway's own list lacks.") { $0.unexplained },
         ]
     )

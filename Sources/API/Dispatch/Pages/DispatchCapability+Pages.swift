@@ -37,6 +37,8 @@ extension DispatchCapability: PageProvider {
         MenuEntry("Social posts", "/console/dispatch/posts", in: .consoleHelpers, rank: 10),
         MenuEntry("Services", DispatchModerationPages.servicesPath, in: .consoleHelpers, rank: 20),
         MenuEntry("Unpaid orders", DispatchModerationPages.ordersPath, in: .consoleHelpers, rank: 30),
+        MenuEntry("Tax", OrderTaxPages.consolePath, in: .consoleHelpers, rank: 40),
+        MenuEntry("Tax", OrderTaxPages.sellerPattern, in: .helpers, rank: 50),
     ]
 }
 

@@ -58,10 +58,11 @@ extension BookAccount {
     fileprivate var path: String {
         switch self {
         case .online, .undeposited, .bank, .elsewhere, .receivable: "assets:" + name
-        case .gifts, .tickets, .refunds, .chargebacks, .adjustments, .giftAid, .otherIncome: "income:" + name
-        case .fees: "expenses:" + name
+        case .gifts, .tickets, .refunds, .chargebacks, .adjustments, .giftAid, .otherIncome, .commission:
+            "income:" + name
+        case .fees, .discounts: "expenses:" + name
         case .opening, .conversions: "equity:" + name
-        case .unassigned: "liabilities:" + name
+        case .unassigned, .helpers, .tax: "liabilities:" + name
         }
     }
 }

@@ -22,17 +22,25 @@ package enum BookAccount: UInt64, Hashable, Sendable, CaseIterable {
     /// The other side of cheques and cash that became history after their month was closed, and of the gateway's
     /// balance before the first payment.
     case opening = 13
+    /// What the site's charity owes to associates, including their open payouts, less what they owe.
+    case helpers = 14
     /// What other systems have taken on the gateway's account.
     case otherIncome = 20
     /// Both sides of the gateway's currency conversions.
     case conversions = 21
     /// The part of the gateway's balance that is no income, such as wallets, less its reserves.
     case unassigned = 22
+    /// The tax on orders. It is not carried, because Gala does not see it being paid.
+    case tax = 23
+    /// The income from orders.
+    case commission = 24
+    /// The cost of promo codes for orders.
+    case discounts = 25
 
     package var name: String { "\(self)" }
 
     /// Whether its balance is carried from one period to the next. Gala sees only a part of the other assets.
-    package var isCarried: Bool { self == .online || self == .undeposited || self == .receivable }
+    package var isCarried: Bool { self == .online || self == .undeposited || self == .receivable || self == .helpers }
 }
 
 /// One movement of an organization's money. It names no person, so that no correction or erasure changes it.
@@ -54,6 +62,14 @@ package struct BookLine: Record, Hashable {
         case otherIncome = 20
         case conversion = 21
         case unassigned = 22
+        case order = 23
+        case orderRefund = 24
+        case orderChargeback = 25
+        case tax = 26
+        case commission = 27
+        case discount = 28
+        case helperPayout = 29
+        case walletRepayment = 30
 
         package var name: String { "\(self)" }
 
@@ -65,13 +81,17 @@ package struct BookLine: Record, Hashable {
             case .refund: .refunds
             case .chargeback: .chargebacks
             case .fee: .fees
-            case .payout, .deposit, .repayment, .giftAidPayment: .bank
+            case .payout, .deposit, .repayment, .giftAidPayment, .helperPayout: .bank
             case .adjustment: .adjustments
             case .giftAid: .giftAid
             case .history: .opening
             case .otherIncome: .otherIncome
             case .conversion: .conversions
             case .unassigned: .unassigned
+            case .order, .orderRefund, .orderChargeback, .walletRepayment: .helpers
+            case .tax: .tax
+            case .commission: .commission
+            case .discount: .discounts
             }
         }
     }
@@ -85,10 +105,10 @@ package struct BookLine: Record, Hashable {
     /// Later than `date` if that month was closed by then.
     package internal(set) var bookedOn: CalendarDate
     package internal(set) var event: EventID?
-    /// The id of the gift, reservation, payout or deposit.
+    /// The id of the gift, reservation, order, payout or deposit.
     package internal(set) var subject: UInt64?
     package internal(set) var method: String?
-    /// A cheque's number, or the bank's reference.
+    /// The number of a cheque or invoice, or the bank's reference.
     package internal(set) var reference: String?
     package internal(set) var gatewayID: String?
     /// Whether it concerns tickets. Not stored: it follows from the ledger account or from the ``Booking``.

@@ -12,8 +12,8 @@ struct BookRule: VerificationRule {
             let booking: Booking = try item.record()
             // The rules for deposits and sales check their bookings.
             if booking.lines.first?.kind == .deposit || booking.lines.first?.isSale == true { return [] }
-            // The gateway's movements have no record in the organization's bucket.
-            if booking.lines.first?.asset == .online { return [] }
+            // The movements of the gateway and of orders have no record in the organization's bucket.
+            if booking.lines.first?.asset == .online || booking.lines.first?.asset == .helpers { return [] }
             if booking.lines.contains(where: { $0.kind == .giftAid }) { return [claim(of: booking)] }
             return [
                 gift(OfflineGiftID(booking.subject), of: booking.organization, "its booking") {

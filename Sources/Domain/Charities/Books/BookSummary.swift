@@ -36,8 +36,11 @@ package struct BookSummary: Sendable {
             change(balance.account, balance.money.currency, by: Int128(balance.money.amount)) { $0.opening += $1 }
         }
         let (earlier, own) = try await period.totals()
-        for (key, sum) in earlier.sums where key.asset.isCarried {
-            change(key.asset, key.currency, by: sum.amount) { $0.opening += $1 }
+        for (key, sum) in earlier.sums {
+            for (account, amount) in [(key.asset, sum.amount), (key.kind.account, -sum.amount)] where account.isCarried
+            {
+                change(account, key.currency, by: amount) { $0.opening += $1 }
+            }
         }
         for (key, sum) in own.sums { add(sum, at: key) }
         guard turnover <= Int64.max else {

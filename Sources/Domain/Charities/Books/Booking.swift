@@ -2,8 +2,8 @@ internal import DomainCalendar
 internal import DomainCore
 internal import KVStore
 
-/// The lines of a deposit, an offline sale, a Gift Aid claim, a movement of the gateway's account, or an offline gift
-/// whose record no longer determines them.
+/// The lines of a deposit, an offline sale, a Gift Aid claim, a movement of the gateway's account or of an order, or an
+/// offline gift whose record no longer determines them.
 ///
 /// Most offline gifts have none: their one line is derived from the record. A gift gets one if it is refunded, bounces,
 /// or is entered, changed or removed after its month was closed. It then takes the record's place in the books.

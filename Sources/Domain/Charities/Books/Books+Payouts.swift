@@ -13,6 +13,8 @@ package struct VisibleGatewayPayout: Sendable {
         package let amount: Int64
         package let accountFees: Int64
         package let unassigned: Int64
+        /// A part of `unassigned`.
+        package let orders: Int64
         /// Zero unless the gateway's list does not add up to its payout.
         package let unexplained: Int64
     }
@@ -36,6 +38,7 @@ package struct VisibleGatewayPayout: Sendable {
             amount: payout.money.amount,
             accountFees: payout.accountFees,
             unassigned: payout.unassigned,
+            orders: payout.orders,
             unexplained: payout.money.amount - share.net + payout.accountFees - payout.unassigned
         )
     }

@@ -42,7 +42,7 @@ package struct Books: Sendable {
     // MARK: Periods
 
     package func summary(of selection: Selection) async throws -> BookSummary {
-        let snapshot = try await snapshot()
+        let snapshot = try await currentSnapshot()
         let period = try await period(selection, snapshot)
         await period.storeHistories(in: services.database)
         return try await BookSummary(of: period)

@@ -75,7 +75,7 @@ extension CharitiesCapability: AccountKeeper {
         try await book.save()
     }
 
-    /// Books the part of the balance that the ledger holds outside the charity's events, such as in wallets.
+    /// Books the part of the balance that the ledger holds outside the charity's events and orders, such as in wallets.
     package static func explain(
         _ balance: CurrencySums,
         for charity: OrganizationID,

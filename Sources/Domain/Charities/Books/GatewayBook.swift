@@ -2,7 +2,7 @@ internal import DomainCalendar
 internal import DomainCore
 internal import KVStore
 
-/// Writes the lines of the gateway's account in one transaction.
+/// Writes the lines of the gateway's account and of orders in one transaction.
 ///
 /// A payout or an account fee has its own ``Booking``, and other amounts share that of their day. Lines that closed
 /// months lack are added up in one more, under the organization's id.
@@ -53,7 +53,7 @@ struct GatewayBook {
         if !missed.isEmpty { try await append(missed, to: charity) }
     }
 
-    private func append(_ lines: [BookLine], to id: some Identifier) async throws {
+    func append(_ lines: [BookLine], to id: some Identifier) async throws {
         try await keeper.book((keeper.stored(id)?.lines ?? []) + lines, as: id)
     }
 

@@ -77,8 +77,9 @@ package struct AssociateMoney: Sendable {
                 money,
                 kind,
                 reference: id.rawValue
-            )
-            try Ledger.post(transfer.labelled(.associateRepayment), in: txn)
+            ).labelled(.associateRepayment)
+            try Ledger.post(transfer, in: txn)
+            try await txn.noteMovement(ofAssociate: transfer)
             return answer(
                 AssociateRepayment(id: id, money: money, balance: money.amount - debt, at: try await txn.now())
             )

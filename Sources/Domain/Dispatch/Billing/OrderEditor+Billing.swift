@@ -91,9 +91,9 @@ extension OrderEditor {
         order.billing.chargedBack = (total <= rest.total ? rest : order.bill).portion(total)
         let booking = OrderBooking(before - order.billing.chargedBack, of: order)
         let ids = try await mint(booking.legs.count)
-        for transfer in booking.transfers(ids, amount > 0 ? .dispute : .disputeWon, reference: payment.id.rawValue) {
-            try Ledger.post(transfer, in: txn)
-        }
+        let transfers = booking.transfers(ids, amount > 0 ? .dispute : .disputeWon, reference: payment.id.rawValue)
+        for transfer in transfers { try Ledger.post(transfer, in: txn) }
+        try await txn.noteMovements(transfers, from: MovementSource(chargebackOf: order, at: now))
         try await updateDebts(after: booking, takenAt: payment.firstTakenBack)
         try take(.disputeChanged, by: nil)
         if amount > 0 { try await Payouts.voidUncovered(ofAssociate: order.associate, order.bill.currency, in: txn) }
@@ -143,6 +143,7 @@ extension OrderEditor {
         }
         txn.put(number, at: key)
         try await txn.insert(invoice)
+        try await txn.noteMovements(transfers, from: MovementSource(invoice))
     }
 
     private func lastSequence(at key: DomainKey, in year: Int) async throws -> UInt64 {

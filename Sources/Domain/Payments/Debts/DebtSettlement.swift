@@ -107,7 +107,7 @@ package struct DebtSettlement: Record, Hashable {
     func outflow(of part: Part) -> Int64 { kind == .writeOffReversal ? part.amount : -part.amount }
 
     /// Stores the settlement and posts its transfers.
-    func post(in txn: Transaction) throws(TransactionError) {
+    func post(in txn: Transaction) async throws(TransactionError) {
         try txn.insert(self, at: DebtKeys.settlement(id))
         for part in parts {
             let own = debtor.account(part.fund)
@@ -124,6 +124,7 @@ package struct DebtSettlement: Record, Hashable {
             // One counter of an event can be below zero although the event as a whole has the money.
             transfer.mayOverdraw = isReversal
             try Ledger.post(transfer, in: txn)
+            try await txn.noteMovement(ofAssociate: transfer)
             guard case .event(let event) = debtor else { continue }
             try txn.add(outflow(of: part), to: EventFunds.spent(.debtSettled, from: part.fund, of: event).bytes)
         }

@@ -73,7 +73,7 @@ package struct Debts: Sendable {
                 by: order.author,
                 reason: order.reason
             )
-            try settlement.post(in: txn)
+            try await settlement.post(in: txn)
             if order.kind == .writeOff {
                 let key = DebtKeys.writeOffs(of: account)
                 var writeOffs = try await txn.record(WriteOffs.self, at: key)?.record ?? WriteOffs()

@@ -76,7 +76,7 @@ extension Transaction {
         guard amount > 0 else { return }
         put(writeOffs, at: key)
         let part = DebtSettlement.Part(returned.fund, amount, as: returned.transfer)
-        try DebtSettlement(.writeOffReversal, of: account, [part], made: try await now()).post(in: self)
+        try await DebtSettlement(.writeOffReversal, of: account, [part], made: now()).post(in: self)
     }
 
     /// Reads a wallet's balance, or those of an event's funds. This conflicts with every concurrent payment to them.

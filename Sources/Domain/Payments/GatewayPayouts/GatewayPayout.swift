@@ -31,7 +31,9 @@ package struct GatewayPayout: Record, Hashable {
     package internal(set) var accountFees: Int64 = 0
     /// The net sum of everything else that belongs to no event, such as top-ups.
     package internal(set) var unassigned: Int64 = 0
-    /// The number of organizations that have lines in it.
+    /// On the site of one charity: the part of ``unassigned`` that is for orders. Belongs to feature level 7.
+    package internal(set) var orders: Int64 = 0
+    /// The number of organizations that have a share in it.
     package internal(set) var organizations: Int64 = 0
     package var unknownFields = UnknownFields()
 
@@ -62,6 +64,7 @@ package struct GatewayPayout: Record, Hashable {
         organizations = try reader.signed(10)
         repeating = try reader.text(ifPresent: 11)
         toRepeat = try reader.texts(12)
+        orders = try reader.signed(ifPresent: 13) ?? 0
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -77,6 +80,7 @@ package struct GatewayPayout: Record, Hashable {
         writer.signed(10, organizations)
         writer.text(11, repeating)
         writer.texts(12, toRepeat)
+        writer.signed(13, orders == 0 ? nil : orders)
     }
 }
 

@@ -13,10 +13,11 @@ struct GatewayPayoutRule: VerificationRule {
             sums[lines, default: GatewayPayoutShare(of: payout)].add(try item.record())
         case .gatewayPayoutShares:
             let share: GatewayPayoutShare = try item.record()
-            let sum = sums.removeValue(
-                forKey: GatewayPayoutKeys.lines(in: share.payout, of: OrganizationID(try key.number()))
-            )
-            guard let sum, (sum.gross, sum.fee, sum.count) == (share.gross, share.fee, share.count) else {
+            let sum =
+                sums.removeValue(
+                    forKey: GatewayPayoutKeys.lines(in: share.payout, of: OrganizationID(try key.number()))
+                ) ?? GatewayPayoutShare(of: share.payout)
+            guard (sum.gross, sum.fee, sum.count) == (share.gross, share.fee, share.count) else {
                 throw RecordError("a share of payout \(share.payout) is not the sum of its lines")
             }
         default: break

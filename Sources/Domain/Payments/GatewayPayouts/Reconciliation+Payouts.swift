@@ -1,3 +1,4 @@
+internal import DomainAccounts
 internal import DomainCore
 internal import DomainEvents
 internal import KVStore
@@ -15,6 +16,7 @@ extension Reconciliation {
     private struct Item {
         let entry: BalanceEntry
         var lines: [(organization: OrganizationID, line: GatewayPayoutLine)] = []
+        var isOrder = false
     }
 
     /// Takes at least one step, even after the deadline.
@@ -97,10 +99,15 @@ extension Reconciliation {
                 let rest = item.lines.reduce(item.entry.net?.amount ?? 0) { $0 - $1.line.net }
                 if item.entry.kind == .fee { payout.accountFees -= rest } else { payout.unassigned += rest }
             }
+            let orders = items.filter(\.isOrder)
+            if !orders.isEmpty, txn.level >= .orderMovements, let charity = try await txn.siteCharity() {
+                payout.orders += orders.reduce(0) { $0 + ($1.entry.net?.amount ?? 0) }
+                // A line needs an event. An empty share lists the payout all the same.
+                let (key, share) = try await Self.share(of: charity, in: &payout, txn)
+                txn.put(share, at: key)
+            }
             for (organization, line) in items.flatMap(\.lines) {
-                let key = GatewayPayoutKeys.entry(payout, in: GatewayPayoutKeys.shares(of: organization))
-                var share = try await txn.record(at: key)?.record ?? GatewayPayoutShare(of: payout.id)
-                if share.count == 0 { payout.organizations += 1 }
+                var (key, share) = try await Self.share(of: organization, in: &payout, txn)
                 share.add(line)
                 txn.put(share, at: key)
                 // The gateway lists the newest first.
@@ -110,6 +117,18 @@ extension Reconciliation {
             try await txn.save(payout, replacing: old)
             return payout
         }.value
+    }
+
+    /// Counts the organization if its share is new. The caller stores the share.
+    private static func share(
+        of organization: OrganizationID,
+        in payout: inout GatewayPayout,
+        _ txn: Transaction
+    ) async throws -> (DomainKey, GatewayPayoutShare) {
+        let key = GatewayPayoutKeys.entry(payout, in: GatewayPayoutKeys.shares(of: organization))
+        let stored = try await txn.record(GatewayPayoutShare.self, at: key)?.record
+        if stored == nil { payout.organizations += 1 }
+        return (key, stored ?? GatewayPayoutShare(of: payout.id))
     }
 
     // MARK: Dividing
@@ -131,6 +150,7 @@ extension Reconciliation {
             guard let entry, entry.obstacle == nil, count < Self.linesPerCommit else { break }
             var item = Item(entry: entry)
             if let payment = charged.first(where: { $0.intent == entry.intent }) {
+                item.isOrder = payment.purpose.kind == .order
                 let parts = try await payments.purpose(of: payment).eventCredits(of: payment, in: snapshot)
                 let weights = try await weights(of: transaction, payment, parts, snapshot)
                 for line in Self.lines(of: entry, parts, weights) {

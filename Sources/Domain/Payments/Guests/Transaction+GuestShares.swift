@@ -37,7 +37,8 @@ extension Transaction {
     func writeOff(_ amount: Int64, ofGuest account: DebtAccount, as id: TransferID) async throws(TransactionError) {
         let (now, key) = (try await now(), DebtKeys.writeOffs(of: account))
         let part = DebtSettlement.Part(.gifts, amount, as: id)
-        try DebtSettlement(.writeOff, of: account, [part], made: now, reason: "Guests carry no debts.").post(in: self)
+        try await DebtSettlement(.writeOff, of: account, [part], made: now, reason: "Guests carry no debts.")
+            .post(in: self)
         var writeOffs = try await record(WriteOffs.self, at: key)?.record ?? WriteOffs()
         writeOffs.add(amount, at: now)
         put(writeOffs, at: key)

@@ -206,7 +206,10 @@ public struct Payouts: Sendable {
         in txn: Transaction
     ) async throws(TransactionError) {
         for (index, transfer) in payout.transfers.enumerated() where !payout.status.isOpen {
-            try await Ledger.resolve(transfer, to: payout.status == .paid ? .posted(entries[index]) : .voided, in: txn)
+            let resolution: Ledger.Resolution = payout.status == .paid ? .posted(entries[index]) : .voided
+            if let resolved = try await Ledger.resolve(transfer, to: resolution, in: txn), old.status.isOpen {
+                try await txn.noteMovement(ofAssociate: resolved)
+            }
         }
         if payout.status.isUndone, payout.associate == nil {
             try txn.add(

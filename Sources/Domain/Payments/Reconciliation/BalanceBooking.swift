@@ -8,6 +8,8 @@ struct BalanceBooking {
     private var fee = Fee.due
     /// The other side of an entry of the kind `other`.
     private var account: LedgerAccount.Platform?
+    /// The fee, if the transaction belongs to an order.
+    private var orderFee: OrderMovement?
     /// Raised by the commit that writes the entry, unless the transaction precedes the ledger's first payment.
     var incident: Incident?
 
@@ -26,6 +28,11 @@ struct BalanceBooking {
         self.entry.outcome = outcome
         (self.entry.payment, self.entry.ledger, self.entry.obstacle) = (nil, nil, nil)
         self.fee = fee
+    }
+
+    init(_ entry: BalanceEntry, of payment: Payment, fee: Fee) {
+        self.init(entry, .booked, fee: fee)
+        if payment.purpose.kind == .order { orderFee = OrderMovement(feeOf: self.entry, order: payment.purpose.id) }
     }
 
     init(_ entry: BalanceEntry, against account: LedgerAccount.Platform) {
@@ -75,6 +82,7 @@ struct BalanceBooking {
             entry.transfers = transfers.map(\.id)
             if entry.outcome == .suspense { try await updateUnmatchedCharge(in: txn) }
         }
+        if let orderFee, try await txn.maintains(.orderMovements) { try await txn.note(orderFee) }
         if let incident, progress.hasBegun, txn.level >= .incidents { try await txn.raise(incident) }
         progress.totals.add(entry)
         if try await txn.maintains(.accountMovements) { progress.noteBegin(entry) }

@@ -97,14 +97,14 @@ extension Reconciliation {
         switch entry.kind {
         case .charge:
             if payment.recipientsBearFees { await reportMissingFee(of: entry) }
-            return BalanceBooking(entry, .booked, fee: .unlessBooked(by: payment))
+            return BalanceBooking(entry, of: payment, fee: .unlessBooked(by: payment))
         case .dispute:
             let dispute = try await dispute(of: entry, source)
             try await disputes.book(dispute, of: payment)
             guard try await disputes.isBooked(movement: entry.id, ofDispute: dispute.id, payment) else {
                 return BalanceBooking(entry, waitingFor: "Its dispute does not list it yet.")
             }
-            return BalanceBooking(entry, .booked, fee: .booked)
+            return BalanceBooking(entry, of: payment, fee: .booked)
         default:
             let refund = try await refund(of: entry, source)
             try await refunds.book(refund, of: payment)
@@ -114,7 +114,7 @@ extension Reconciliation {
             // The gateway deducts a pending refund at once, but the ledger only holds the money until it is decided.
             let own = try await refunds.ownRefund(refund, in: services.database.snapshot())
             if own?.status == .processing { return BalanceBooking(entry, waitingFor: nil) }
-            return BalanceBooking(entry, .booked, fee: .additional(to: payment))
+            return BalanceBooking(entry, of: payment, fee: .additional(to: payment))
         }
     }
 

@@ -42,6 +42,9 @@ package protocol AccountKeeper: Capability {
     /// Gets each amount once, in the commit that notes this.
     static func add(_ sums: [AccountSum], for charity: OrganizationID, in txn: Transaction) async throws
 
+    /// Books those of the movements that are still waiting, if the site is still that charity's.
+    static func book(orders movements: [OrderMovement], for charity: OrganizationID, in txn: Transaction) async throws
+
     /// Gets the gateway's balance according to the ledger, at a snapshot in which it has had all movements and sums.
     static func explain(
         _ balance: CurrencySums,

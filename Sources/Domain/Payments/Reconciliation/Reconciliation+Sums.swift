@@ -51,8 +51,12 @@ extension Reconciliation {
             else { return true }
             let request = PageRequest(limit: Self.batchSize)
             let entries = try await snapshot.page(BalanceEntry.toSum, under: BalanceEntry.toSumKey, request).items
-            if entries.isEmpty { return try await passOnBalance(to: charity, at: snapshot) }
-            try await passOnSums(of: entries.map(\.record), to: charity, begin: begin)
+            let orders = try await snapshot.unbookedOrderMovements().batch
+            if entries.isEmpty, orders.isEmpty { return try await passOnBalance(to: charity, at: snapshot) }
+            if !entries.isEmpty { try await passOnSums(of: entries.map(\.record), to: charity, begin: begin) }
+            for keeper in keepers where !orders.isEmpty {
+                _ = try await services.database.transact { try await keeper.book(orders: orders, for: charity, in: $0) }
+            }
             if services.now >= deadline { return false }
         }
     }
@@ -102,7 +106,7 @@ extension BalanceEntry {
     )
 
     /// The fee in the payment's currency, rounded half up like the events' fees.
-    private var convertedFee: Int64 {
+    var convertedFee: Int64 {
         guard let money, let settled, settled.amount != 0 else { return 0 }
         let (paid, received) = (Int128(money.amount.magnitude), Int128(settled.amount.magnitude))
         let magnitude = (Int128(fee.magnitude) * paid + received / 2) / received

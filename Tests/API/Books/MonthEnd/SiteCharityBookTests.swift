@@ -152,7 +152,7 @@ import Testing
 }
 
 extension TreasurerScene {
-    fileprivate var gatewayBalances: [String: Int] {
+    var gatewayBalances: [String: Int] {
         sandbox.with { $0.balance(at: now) }.reduce(into: [:]) { $0[$1.currency] = Int($1.amount) }
     }
 
@@ -163,5 +163,5 @@ extension TreasurerScene {
             .reduce(into: [:]) { $0[$1["currency"].string ?? ""] = $1["closing"].int }
     }
 
-    fileprivate func ownSite() async throws { try await client.configure("site.organization", "\"\(organization)\"") }
+    func ownSite() async throws { try await client.configure("site.organization", "\"\(organization)\"") }
 }

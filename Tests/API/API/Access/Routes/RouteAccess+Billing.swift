@@ -1,7 +1,9 @@
+import Domain
 import HTTPTypes
 import Testing
 
 @testable import APIKit
+@testable import APIPlatform
 @testable import APITestSupport
 
 extension RouteAccess.Part {
@@ -12,6 +14,7 @@ extension RouteAccess.Part {
             "GET /v1/orders/:order/refunds": .users(foreign: 404),
             "GET /v1/invoices/:invoice": .users(foreign: 404), "GET /v1/invoices/:invoice/paper": .users(foreign: 404),
             "GET /v1/organizations/:id/invoices": .users(foreign: 404),
+            "GET /v1/organizations/:id/order-tax": .users(foreign: 404), "GET /v1/dispatch/order-tax": .admins,
             "GET /v1/associates/me/payouts": .ownData, "POST /v1/associates/me/payouts": .users(foreign: 404),
             "POST /v1/associates/me/repayments": .users(foreign: 404),
             "GET /v1/dispatch/promo-codes": .admins, "POST /v1/dispatch/promo-codes": .admins,
@@ -22,6 +25,8 @@ extension RouteAccess.Part {
             "POST /v1/orders/:order/cash": #"{"received": true}"#,
         ]
     ) { user, client, ids in
+        let platform = try #require(client.platform)
+        try await Backfills(platform.services.database, capabilities: [DispatchCapability.self]).complete()
         // The service is free, so the order closes with its invoice.
         let order: String = try #require(ids["orders"])
         let stopped = try await client.send(.post, "/v1/orders/\(order)/stop", as: user)

@@ -1,0 +1,72 @@
+internal import DomainAccounts
+internal import DomainCalendar
+package import DomainCore
+internal import DomainLedger
+package import DomainPayments
+package import KVStore
+
+/// The site's charity holds the money of all orders on its site, so each ``OrderMovement`` is a line of its books.
+extension CharitiesCapability {
+    package static func book(
+        orders movements: [OrderMovement],
+        for charity: OrganizationID,
+        in txn: Transaction
+    ) async throws {
+        guard try await txn.siteCharity() == charity else { return }
+        let due = try await txn.takeForBooking(movements)
+        if due.isEmpty { return }
+        let zone = try await txn.bookZone(of: charity)
+        var book = try await GatewayBook(of: charity, in: txn)
+        for movement in due {
+            let line = BookLine(movement, on: zone.date(at: movement.madeAt))
+            try await book.append([line], to: TransferID(movement.id))
+            // The books have this money already, so it only changes its account, and in the same month.
+            guard movement.wasUnassigned, line.asset == .online else { continue }
+            let taken = Money(-line.money.amount, line.money.currency)
+            book.addToDay(BookLine(.unassigned, taken, in: .online, on: line.date), madeAt: movement.madeAt)
+        }
+        try await book.save()
+    }
+}
+
+extension Books {
+    /// Books the waiting orders first, so that the books do not depend on a reconciliation, which needs a gateway.
+    func currentSnapshot() async throws -> Snapshot {
+        var snapshot = try await snapshot()
+        while services.database.level >= .orderMovements, try await snapshot.siteCharity() == organization {
+            let (batch, hasMore) = try await snapshot.unbookedOrderMovements()
+            if batch.isEmpty { break }
+            _ = try await services.database.transact {
+                try await CharitiesCapability.book(orders: batch, for: organization, in: $0)
+            }
+            snapshot = try await self.snapshot()
+            if !hasMore { break }
+        }
+        return snapshot
+    }
+}
+
+extension BookLine {
+    fileprivate init(_ movement: OrderMovement, on date: CalendarDate) {
+        let (kind, asset, sign): (Kind, BookAccount, Int64) =
+            switch movement.part {
+            case .price where movement.kind == .refund: (.orderRefund, .online, 1)
+            case .price where movement.kind == .dispute || movement.kind == .disputeWon: (.orderChargeback, .online, 1)
+            case .price: (.order, .online, 1)
+            case .tax: (.tax, .online, 1)
+            case .cashTax: (.tax, .helpers, 1)
+            case .discount: (.discount, .helpers, -1)
+            case .commission: (.commission, .helpers, 1)
+            case .payout: (.helperPayout, .helpers, 1)
+            case .walletRepayment: (.walletRepayment, .online, 1)
+            case .bankRepayment: (.repayment, .helpers, -1)
+            case .writeOff: (.adjustment, .helpers, -1)
+            case .fee: (.fee, .online, -1)
+            }
+        self.init(kind, Money(sign * movement.money.amount, movement.money.currency), in: asset, on: date)
+        subject = movement.subject
+        method = movement.method
+        reference = movement.document
+        gatewayID = movement.gatewayID
+    }
+}

@@ -1,0 +1,35 @@
+package import DomainAccounts
+package import DomainCore
+package import DomainPayments
+internal import KVStore
+
+/// A month's tax with its seller's present name.
+package struct SellerTax: Sendable {
+    package let tax: CollectedTax
+    package let sellerName: String?
+}
+
+extension Invoices {
+    /// Lists a year's tax by month: one seller's for its managers or, if `seller` is nil, everyone's for admins.
+    ///
+    /// - Throws: `not-found`, `forbidden`, `upgrade-not-finished`; or a store error.
+    package func tax(
+        of seller: OrganizationID?,
+        in year: Int,
+        for actor: Actor,
+        _ page: PageRequest
+    ) async throws -> Page<SellerTax> {
+        let snapshot = try await context.services.database.snapshot()
+        if let seller {
+            guard try await context.organizers.mayOrganize(actor.user, for: seller, in: snapshot) else {
+                throw DomainError.notFound
+            }
+        } else {
+            try actor.require(.admin)
+        }
+        let found = try await snapshot.collectedTax(in: year, seller: seller, page)
+        let names = try await snapshot.displayNames(of: found.items.map(\.seller))
+        let items = zip(found.items, names).map { SellerTax(tax: $0, sellerName: $1) }
+        return Page(items: items, places: found.places, next: found.next)
+    }
+}

@@ -1,0 +1,56 @@
+internal import DomainAccounts
+internal import DomainCalendar
+internal import DomainCore
+internal import DomainLedger
+internal import DomainPayments
+internal import KVStore
+
+/// What the books need to know of an order beside its transfers.
+struct MovementSource {
+    private let order: OrderID
+    private let seller: OrganizationID
+    private let method: String?
+    private let document: InvoiceNumber?
+    private let madeAt: Instant
+
+    init(_ invoice: Invoice) {
+        order = invoice.order
+        seller = invoice.seller
+        method = invoice.paidBy == .nothing ? nil : invoice.gatewayMethod?.name ?? invoice.paidBy.name
+        document = invoice.number
+        madeAt = invoice.issuedAt
+    }
+
+    init(chargebackOf order: Order, at madeAt: Instant) {
+        self.order = order.id
+        seller = order.organization
+        method = order.billing.payment?.gatewayMethod?.name ?? OrderPayment.Method.card.name
+        document = nil
+        self.madeAt = madeAt
+    }
+
+    func movements(_ transfers: [Transfer], in view: some RecordView) async throws -> [OrderMovement] {
+        var movements: [OrderMovement] = []
+        for transfer in transfers {
+            guard var movement = OrderMovement(transfer, at: madeAt) else { continue }
+            movement.subject = order.rawValue
+            movement.method = method
+            movement.document = document?.description
+            if transfer.label == .orderTax {
+                let zone = NamedTimeZone(storedOrUTC: try await view.profile(of: seller)?.timeZone)
+                movement.seller = seller
+                movement.taxMonth = zone.date(at: madeAt).start(of: .month)
+            }
+            movements.append(movement)
+        }
+        return movements
+    }
+}
+
+extension Transaction {
+    /// Passes an order's transfers on to the books and to the seller's tax.
+    func noteMovements(_ transfers: [Transfer], from source: MovementSource) async throws {
+        guard !transfers.isEmpty, try await maintains(.orderMovements) else { return }
+        for movement in try await source.movements(transfers, in: self) { try await note(movement) }
+    }
+}

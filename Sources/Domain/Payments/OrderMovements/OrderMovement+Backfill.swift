@@ -1,0 +1,46 @@
+internal import DomainAccounts
+internal import DomainCore
+package import KVStore
+
+extension OrderMovement {
+    /// Notes the movements that have no record yet. Their sources never change, so any snapshot of them will do.
+    package static func noteEarlier(_ movements: [OrderMovement], in database: Database) async throws {
+        for start in stride(from: 0, to: movements.count, by: Reconciliation.batchSize) {
+            let explained = try await lastExplanation(in: database.snapshot())
+            _ = try await database.transact { txn in
+                for var movement in movements[start...].prefix(Reconciliation.batchSize) {
+                    guard try await txn.get(movement.key.bytes) == nil else { continue }
+                    movement.wasUnassigned = explained.map { movement.madeAt <= $0 } ?? false
+                    try await txn.note(movement)
+                }
+            }
+        }
+    }
+
+    /// When the books of the site's charity last got the gateway's whole balance. If this is wrong for a movement, the
+    /// next reconciliation books the difference.
+    private static func lastExplanation(in snapshot: Snapshot) async throws -> Instant? {
+        let progress = try await snapshot.record(ReconciliationProgress.self, at: ReconciliationKeys.progress)?.record
+        guard progress?.begin != nil, try await snapshot.siteCharity() != nil,
+            try await snapshot.state(of: .accountSums) == .readable
+        else { return nil }
+        return try await snapshot.record(ReconciliationRun.self, at: ReconciliationKeys.lastRun)?.record.completedAt
+    }
+
+    /// Follows the scan that builds ``Payment/ofOrderByIntent``.
+    static let feeScan = BackfillScan(.orderMovements, over: BalanceEntry.table) { rows, snapshot, database in
+        let entries = try rows.map { try Stored<BalanceEntry>($0.entry, at: $0.key).record }
+            .filter { $0.fee != 0 && !$0.isOfAccount }
+        let lists = Set(entries.compactMap(\.intent)).sorted().map { Payment.orders(chargedBy: $0).range }
+        var keys: [DomainKey] = []
+        try await snapshot.forEachPage(in: lists) { listed in
+            keys += try listed.map { try Payment.key(listedByIntent: ScannedEntry($0)) }
+        }
+        let payments: [Stored<Payment>] = try await snapshot.records(at: keys)
+        let fees = payments.map(\.record).flatMap { payment in
+            entries.filter { $0.intent == payment.intent }
+                .compactMap { OrderMovement(feeOf: $0, order: payment.purpose.id) }
+        }
+        try await noteEarlier(fees, in: database)
+    }
+}

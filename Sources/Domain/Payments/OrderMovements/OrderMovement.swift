@@ -1,0 +1,126 @@
+package import DomainCore
+package import DomainLedger
+
+/// A transfer of an order or of an associate's account, or the gateway's fee for an order, as the books need it.
+///
+/// The ledger spreads these transfers over the accounts of all associates and homes, and names no seller. The commit
+/// that makes one therefore also writes this record, which waits until the site's charity has booked it.
+package struct OrderMovement: Record, Hashable {
+    /// The raw values are persisted.
+    package enum Part: UInt64, Sendable {
+        /// A card or wallet payment without its tax.
+        case price = 1
+        case tax = 2
+        /// Tax that an associate has collected in cash.
+        case cashTax = 3
+        case discount = 4
+        case commission = 5
+        case payout = 6
+        case walletRepayment = 7
+        case bankRepayment = 8
+        case writeOff = 9
+        case fee = 10
+    }
+
+    /// The transfer's id or, for a fee, the order's.
+    package let id: UInt64
+    package let part: Part
+    package let kind: Transfer.Kind
+    /// Negative for a reversal.
+    package let money: Money
+    package let madeAt: Instant
+    /// The id of the order, payout, repayment or write-off.
+    package var subject: UInt64
+    package var method: String?
+    /// The number of the invoice or credit note.
+    package var document: String?
+    /// The balance transaction that has a fee.
+    package private(set) var gatewayID: String?
+    /// Set for tax.
+    package var seller: OrganizationID?
+    /// Set for tax: the first day of its month, in the seller's time zone.
+    package var taxMonth: CalendarDate?
+    /// Whether a reconciliation had booked its money as unassigned before this record was written.
+    package internal(set) var wasUnassigned = false
+    var isBooked = false
+    package var unknownFields = UnknownFields()
+
+    /// Returns nil for other transfers, and for a payout that is not paid. A pending refund counts, because its credit
+    /// note is issued and it is never voided.
+    package init?(_ transfer: Transfer, at madeAt: Instant) {
+        guard let (part, money) = Self.classify(transfer) else { return nil }
+        id = transfer.id.rawValue
+        self.part = part
+        kind = transfer.kind
+        self.money = money
+        self.madeAt = madeAt
+        subject = transfer.reference
+    }
+
+    /// The ledger's transfer of a fee names no payment if reconciliation has posted it, so this uses the gateway's entry.
+    init?(feeOf entry: BalanceEntry, order: UInt64) {
+        let fee = entry.isConverted ? entry.convertedFee : entry.fee
+        guard entry.outcome == .booked, fee != 0, let currency = (entry.money ?? entry.settled)?.currency else {
+            return nil
+        }
+        id = order
+        part = .fee
+        kind = .gatewayFee
+        money = Money(fee, currency)
+        madeAt = entry.created
+        subject = order
+        gatewayID = entry.id
+    }
+
+    private static func classify(_ transfer: Transfer) -> (Part, Money)? {
+        if let found = OrderPart(transfer) {
+            return switch found.label {
+            case .orderTax: (found.associate == nil ? .tax : .cashTax, found.money)
+            case .orderDiscount: (.discount, found.money)
+            case .orderCommission: (.commission, found.money)
+            default: (.price, found.money)
+            }
+        }
+        let money = transfer.money
+        return switch (transfer.label, transfer.debit, transfer.credit) {
+        case (.associateRepayment, _, _): (.walletRepayment, money)
+        case (.repayment, _, .associate): (.bankRepayment, money)
+        case (.writeOff, _, .associate): (.writeOff, money)
+        case (.writeOffReversal, .associate, _): (.writeOff, Money(-money.amount, money.currency))
+        case (nil, .associate, _) where transfer.kind == .payout && transfer.state == .posted: (.payout, money)
+        default: nil
+        }
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        id = try reader.number(1)
+        part = try reader.choice(2)
+        kind = try reader.choice(3)
+        money = try reader.money(4)
+        madeAt = try reader.instant(5)
+        subject = try reader.number(6)
+        method = try reader.text(ifPresent: 7)
+        document = try reader.text(ifPresent: 8)
+        gatewayID = try reader.text(ifPresent: 9)
+        seller = try reader.id(ifPresent: 10)
+        taxMonth = try reader.text(ifPresent: 11).flatMap { CalendarDate($0) }
+        wasUnassigned = try reader.flag(ifPresent: 12) ?? false
+        isBooked = try reader.flag(ifPresent: 13) ?? false
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.number(1, id)
+        writer.choice(2, part)
+        writer.choice(3, kind)
+        writer.money(4, money)
+        writer.instant(5, madeAt)
+        writer.number(6, subject)
+        writer.text(7, method)
+        writer.text(8, document)
+        writer.text(9, gatewayID)
+        writer.id(10, seller)
+        writer.text(11, taxMonth?.description)
+        writer.flag(12, wasUnassigned ? true : nil)
+        writer.flag(13, isBooked ? true : nil)
+    }
+}

@@ -1,0 +1,65 @@
+internal import DomainCore
+internal import DomainLedger
+internal import KVStore
+
+/// Checks that each seller's tax is the sum of its movements and, after the backfill, that the movements of each part add
+/// up to the ledger's transfers.
+struct OrderMovementRule: GlobalVerificationRule {
+    private static let rule = "order-movements"
+
+    /// By part and currency: the transfers less the movements.
+    private var differences: [String: Int128] = [:]
+    /// By seller, month and currency: the movements less the counter.
+    private var tax: [String: Int128] = [:]
+    private let backfill = BackfillState()
+
+    /// A class, because a lookup sets it.
+    private final class BackfillState {
+        var isComplete = false
+    }
+
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+        switch item.table {
+        case .transfers:
+            if let movement = OrderMovement(try item.record(), at: item.version.instant) { add(movement, sign: 1) }
+        case .orderMovements:
+            let movement: OrderMovement = try item.record()
+            if movement.part != .fee { add(movement, sign: -1) }
+            if let collected = CollectedTax(movement) { add(collected, sign: 1) }
+        case .collectedTax: add(try CollectedTax(item), sign: -1)
+        case _ where item.keyBytes == Backfill.orderMovements.stateKey.bytes:
+            let lookup = Expectation(Self.rule, Backfill.orderMovements.stateKey) { [backfill] entry in
+                backfill.isComplete = (try? Backfill.orderMovements.state(from: entry)) == .readable
+                return nil
+            }
+            return [lookup]
+        default: break
+        }
+        return []
+    }
+
+    private mutating func add(_ movement: OrderMovement, sign: Int128) {
+        differences["\(movement.part) in \(movement.money.currency)", default: 0] +=
+            sign * Int128(movement.money.amount)
+    }
+
+    private mutating func add(_ collected: CollectedTax, sign: Int128) {
+        let name = "seller \(collected.seller) from \(collected.month) in \(collected.money.currency)"
+        tax[name, default: 0] += sign * Int128(collected.money.amount)
+    }
+
+    mutating func merge(_ later: Self, _ report: inout VerificationReport) {
+        differences.merge(later.differences, uniquingKeysWith: +)
+        tax.merge(later.tax, uniquingKeysWith: +)
+        if later.backfill.isComplete { backfill.isComplete = true }
+    }
+
+    func conclude(_ report: inout VerificationReport) {
+        for name in tax.filter({ $0.value != 0 }).keys.sorted() {
+            report.breach(Self.rule, "the tax of \(name) is not the sum of its movements")
+        }
+        for name in differences.filter({ backfill.isComplete && $0.value != 0 }).keys.sorted() {
+            report.breach(Self.rule, "the movements of \(name) differ from the transfers")
+        }
+    }
+}

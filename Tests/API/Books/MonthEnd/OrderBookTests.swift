@@ -1,0 +1,176 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import KVStore
+import ModelStore
+import PaymentSandbox
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APIPlatform
+@testable import APITestSupport
+
+@Suite struct OrderBookTests {
+    private let march = TreasurerScene.march
+    private let april = TreasurerScene.april
+
+    @Test func aCardOrderHasIncomeTaxAndFeesAndNothingUnassigned() async throws {
+        try await SellerScene.run { scene in
+            let treasurer = scene.treasurer
+            try await treasurer.ownSite()
+            try await scene.sell()
+            try await scene.payOut(8_500)
+            let payout = try treasurer.runPayoutSchedule()
+            for _ in 0..<2 { try await treasurer.reconcile() }
+
+            let expected = [
+                "assets:bank": "33.80 USD", "expenses:fees": "1.20 USD", "income:commission": "-15.00 USD",
+                "liabilities:tax": "-20.00 USD",
+            ]
+            expect(try await Hledger.balances(treasurer.journal(march)) == expected)
+            let rows = try await treasurer.rows(march, "Debit", "Credit", "Amount", "Method", "Reference")
+            #expect(rows.contains("online helpers 100.00 card 2031-000001") && !rows.joined().contains("unassigned"))
+
+            let (browser, books) = (try await scene.browser(), "/organizations/\(treasurer.organization)/books")
+            try await browser.open(books).text.expect(has: "Owed to helpers", "Tax owed on orders", "Net income $13.80")
+            let page = try await browser.open("\(books)/payouts/\(payout.id)").text
+            #expect(page.contains("chargebacks and fees $118.80") && !page.contains("top-ups"))
+        }
+    }
+
+    @Test func tipsDiscountsRefundsAndChargebacksAreBooked() async throws {
+        try await SellerScene.run { scene in
+            try await scene.treasurer.ownSite()
+            let code = #"{"code": "TEN", "currency": "USD", "amountOff": 1000, "budget": 1000}"#
+            try await scene.administer("/v1/dispatch/promo-codes", code)
+            let tipped = #"{"source": {"type": "card", "token": "tok_ok"}, "tip": 1200}"#
+            try await scene.refund(6_000, of: scene.sell(tipped, #", "promoCode": "TEN""#))
+            let half = ["online": 6_000, "helpers": -4_850, "tax": -900, "commission": -750, "discounts": 500]
+            expect(try await scene.balances() == half)
+
+            let dispute = try await scene.chargeBack(6_000)
+            expect(try await scene.balances().keys.sorted() == ["fees", "online"])
+            scene.treasurer.sandbox.win(dispute: dispute, at: scene.treasurer.now)
+            try await scene.treasurer.reconcile()
+            let held = try #require(scene.treasurer.gatewayBalances["USD"])
+            expect(try await scene.balances() == half.merging(["online": held, "fees": 6_000 - held]) { $1 })
+        }
+    }
+
+    @Test func cashWalletsRepaymentsAndWriteOffsNeedNoReconciliation() async throws {
+        try await SellerScene.run { scene in
+            let (alan, ten) = (scene.api.alan, #"{"amount": 1000, "currency": "USD"}"#)
+            try await scene.treasurer.ownSite()
+            let order = try await scene.sellForCash()
+            expect(try await scene.balances() == ["helpers": 3_500, "tax": -2_000, "commission": -1_500])
+            try await scene.topUp(1_000, of: alan)
+            try await scene.treasurer.create("/v1/associates/me/repayments", ten, as: alan)
+            let repaid = #"{"amount": 1000, "currency": "USD", "reason": "By transfer"}"#
+            try await scene.administer("/v1/users/\(alan.id)/debt/repayment", repaid)
+            try await scene.administer("/v1/users/\(alan.id)/debt/write-off", #"{"currency": "USD", "reason": "Ill"}"#)
+            expect(try await scene.balances()["adjustments"] == 1_500)
+            try await scene.refund(12_000, of: order)
+            expect(try await scene.balances() == ["online": 1_000, "bank": 1_000, "helpers": -2_000])
+
+            try await scene.topUp(12_000, of: scene.api.rita)
+            try await scene.sell(#"{"source": {"type": "wallet"}}"#)
+            try await scene.requestPayout(500)
+            try await scene.treasurer.close("2031-03", early: true)
+            expect(try await scene.balances(april) == ["online": 13_000, "helpers": -10_500])
+        }
+    }
+
+    @Test func aConvertedOrderLeavesNothingUnassigned() async throws {
+        try await SellerScene.run { scene in
+            try await scene.treasurer.ownSite()
+            scene.treasurer.sandbox.perform(.convert(currency: "USD", to: "EUR", rate: 870_000))
+            try await scene.sell()
+            try await scene.chargeBack(6_000)
+            expect(try await scene.balances().keys.sorted() == ["commission", "conversions", "fees", "helpers", "tax"])
+            expect(try await scene.balances(in: "EUR").keys.sorted() == ["conversions", "online"])
+        }
+    }
+
+    @Test func earlierOrdersAreReclassifiedOnceInTheFirstOpenMonth() async throws {
+        try await SellerScene.run(level: 6) { scene in
+            let treasurer = scene.treasurer
+            try await treasurer.ownSite()
+            try await scene.refund(3_000, of: scene.sell())
+            try await scene.chargeBack(3_000)
+            try await scene.sellForCash()
+            try await scene.payOut(500)
+            let held = try #require(treasurer.gatewayBalances["USD"])
+            try await treasurer.advance(to: "2031-05-10T15:00:00Z")
+            try await scene.sell()
+            try await treasurer.reconcile()
+            try await treasurer.close("2031-03")
+            expect(try await scene.balances() == ["online": held, "unassigned": -held])
+            expect(
+                try await scene.api.get(treasurer.uri + "/order-tax", as: scene.api.mia).code == "upgrade-not-finished"
+            )
+            let closed = try await treasurer.everything(march)
+
+            try await scene.upgrade()
+            let reclassified = [
+                "online": held, "unassigned": held, "fees": 6_000 - held, "commission": -2_250, "tax": -3_000,
+                "helpers": -250, "bank": -500,
+            ]
+            let may = ["online": held + 11_880, "fees": 120, "commission": -1_500, "tax": -2_000, "helpers": -8_750]
+            for _ in 0..<2 {
+                expect(try await treasurer.everything(march) == closed)
+                expect(try await scene.balances(april) == reclassified)
+                expect(try await scene.balances("from=2031-05-01") == may)
+                expect(try await scene.tax() == ["2031-03 3000", "2031-05 2000"])
+                try await treasurer.reconcile()
+                // As on a node that repeats the scans.
+                _ = try await treasurer.services.database.transact { $0.delete(Backfill.orderMovements.stateKey) }
+                try await treasurer.backfill()
+            }
+            let both = try await treasurer.journal(march) + treasurer.journal(april)
+            expect(try Hledger.balances(both, "unassigned", "equity") == [:])
+        }
+    }
+
+    @Test func aPlatformShowsEachSellersTaxAndBooksOrdersOnceItIsACharitys() async throws {
+        try await SellerScene.run { scene in
+            let treasurer = scene.treasurer
+            try await treasurer.put("/profile", CharityWorld.profile)
+            // It is still March in New York.
+            try await treasurer.advance(to: "2031-04-01T02:00:00Z")
+            let order = try await scene.sell()
+            try await scene.sellForCash()
+            try await treasurer.advance(to: "2031-04-02T15:00:00Z")
+            try await scene.refund(600, of: order)
+            try await scene.chargeBack(1_200)
+            expect(try await scene.balances().isEmpty)
+            expect(try await scene.tax() == ["2031-03 4000", "2031-04 -300"])
+            expect(try await treasurer.items("/order-tax?year=2030").isEmpty)
+            let others = "/v1/organizations/\(scene.api.rita.id)/order-tax"
+            expect(try await scene.api.list("month", others, as: scene.api.rita).isEmpty)
+            let all = try await scene.api.client.send(.get, "/v1/dispatch/order-tax").json["items"].array ?? []
+            #expect(all.map { $0["organizationName"].string } == ["Helping Hands", "Helping Hands"])
+            try await scene.browser().open("/dispatch/\(treasurer.organization)/tax").text.expect(
+                has: "March $40.00",
+                "Total $37.00"
+            )
+
+            try await treasurer.ownSite()
+            try await treasurer.reconcile()
+            let balances = try await scene.balances("from=2031-03-01&to=2031-04-30")
+            #expect(balances["tax"] == -3_700 && balances["unassigned"] == nil)
+        }
+    }
+
+    @Test func verificationFindsAMissingMovement() async throws {
+        try await SellerScene.run { scene in
+            let database = scene.treasurer.services.database
+            try await scene.sellForCash()
+            let waiting = try await database.snapshot().unbookedOrderMovements().batch
+            let tax = try #require(waiting.first { $0.part == .cashTax })
+            _ = try await database.transact { try await $0.remove(tax) }
+            expect(try await scene.treasurer.breaches().count == 2)
+            _ = try await database.transact { try await $0.insert(tax) }
+        }
+    }
+}
