@@ -12,7 +12,7 @@ import Testing
 @testable import APITestSupport
 
 extension DispatchAPI {
-    fileprivate func accept(_ kind: String, as user: TestUser) async throws {
+    func accept(_ kind: String, as user: TestUser) async throws {
         let body = #"{"kind": "\#(kind)", "id": "\#(organization.dropFirst("/v1/organizations/".count))"}"#
         try #require(try await post("/v1/users/me/invitations/accept", as: user, body).status == 204)
     }

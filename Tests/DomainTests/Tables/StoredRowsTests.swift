@@ -117,8 +117,10 @@ import Testing
         try rows.expect(matches: "payments")
     }
 
-    @Test func dispatchOrders() async throws {
+    /// The rows of level 6 must not change, because its release reads them during an upgrade.
+    @Test(arguments: [false, true]) func dispatchOrders(isUpgraded: Bool) async throws {
         let world = try await DispatchWorld()
+        if !isUpgraded { world.model.level = 6 }
         let rows = RowDump(world.model)
         let alan = try await rows.step { try await world.associate("alan") }
         let service = try await rows.step { try await world.service() }
@@ -131,7 +133,7 @@ import Testing
             try await rows.step { try await world.take(step, on: order.id, by: alan) }
         }
         try await rows.step { try await world.take(.waive(reason: "Late"), on: order.id, by: world.mia) }
-        try rows.expect(matches: "dispatch")
+        try rows.expect(matches: isUpgraded ? "dispatch" : "dispatch-level-6")
     }
 
     @Test func reports() async throws {

@@ -96,6 +96,13 @@ struct DispatchEvent: Job {
         (request, self.order, associate, self.actor) = (order.request, order.id, order.associate, actor)
     }
 
+    /// Returns the job for the managers who follow one who has been notified.
+    func continued(after manager: UserID, sequence: UInt64) -> Self {
+        var next = self
+        (next.audience, next.lastManager, next.sequence) = (.managers, manager, sequence)
+        return next
+    }
+
     init(from reader: inout RecordReader) throws(RecordError) {
         self.init(try reader.choice(1), subject: try reader.number(2), sequence: try reader.number(3))
         request = try reader.id(ifPresent: 4)

@@ -36,8 +36,9 @@ struct DispatchNotifier: Sendable {
             if managers.count > 1 { prepared.append(try await continuation(of: event, after: managers[0], run)) }
         }
         for message in messages { prepared.append(try await notifier.notify(message, run)) }
-        return { [prepared] txn in
-            for changes in prepared { try await changes(txn) }
+        let all = prepared
+        return { txn in
+            for changes in all { try await changes(txn) }
         }
     }
 
@@ -65,9 +66,8 @@ struct DispatchNotifier: Sendable {
 
     private func continuation(of event: DispatchEvent, after manager: UserID, _ run: JobRun) async throws -> JobChanges
     {
-        var next = event
-        (next.audience, next.lastManager, next.sequence) = (.managers, manager, try await run.mint(1)[0])
-        return { [next] txn in
+        let next = event.continued(after: manager, sequence: try await run.mint(1)[0])
+        return { txn in
             if ReleasedJobs.ForManagers(next) != nil { return try txn.announce(next, due: run.now) }
             // Such an event proves the feature level, which this node may not have learned yet.
             try txn.schedule(next, at: next.home, due: run.now)
