@@ -52,6 +52,25 @@ import Testing
             }
             #expect(foreign.json["donations"].array?.map { $0["id"].string } == [named])
             #expect(foreign.json["includesAnonymousDonations"] == .bool(false))
+            let routes = foreign.json["storedResponses"].array?.compactMap { $0["route"].string } ?? []
+            #expect(routes.count { $0 == "POST /v1/donations" } == 1 && !routes.contains("POST /v1/recurring-gifts"))
+        }
+    }
+
+    @Test func storedResponsesHaveADonorsResultsButNotThoseOfStaff() async throws {
+        try await World.run { world in
+            func response(to suffix: String, of user: TestUser) async throws -> ReadJSON {
+                let export = try await world.client.send(.get, "/v1/users/me/export", as: user).json
+                let row = export["storedResponses"].array?.first { $0["route"].string?.hasSuffix(suffix) == true }
+                return try #require(row)["response"]
+            }
+            try await world.topUp(500)
+            let gift = try await world.give(500)
+            try await world.create("/v1/donations/\(gift)/refunds", "{}", as: world.organizer)
+            let donated = try await response(to: "/donations", of: world.zelda)
+            let refunded = try await response(to: "/refunds", of: world.organizer)
+            #expect(donated.string?.contains(gift) == true)
+            #expect(refunded.string == nil)
         }
     }
 
