@@ -1,3 +1,4 @@
+internal import DomainAccounts
 public import DomainCore
 internal import DomainEvents
 internal import DomainLedger
@@ -28,7 +29,9 @@ extension Refunds {
             throw DomainError.notFound
         }
         let events = parts?.map(\.event) ?? donation.legs.map(\.event)
-        if !isPrivileged {
+        if isPrivileged {
+            try await noteAdminWrite(unless: user, organizes: events, in: snapshot)
+        } else {
             let own = try await organized(donation.legs.map(\.event), by: user, in: snapshot)
             guard !own.isEmpty else { throw donation.donor == user ? DomainError.forbidden : .notFound }
             guard events.allSatisfy({ own.contains($0) || !donation.legs.map(\.event).contains($0) }) else {
@@ -54,7 +57,9 @@ extension Refunds {
         guard let transfer = try await snapshot.transfer(transaction)?.record, transfer.kind == .donation,
             case .cause(let event) = transfer.credit
         else { throw DomainError.notFound }
-        if !isPrivileged {
+        if isPrivileged {
+            try await noteAdminWrite(unless: user, organizes: [event], in: snapshot)
+        } else {
             guard try await organized([event], by: user, in: snapshot).contains(event) else {
                 throw transfer.payer == user ? DomainError.forbidden : .notFound
             }
@@ -64,6 +69,12 @@ extension Refunds {
         else { throw TransactionError.unreadable("transaction \(transaction) has no donation") }
         let part = Gift.Allocation(event: event, amount: amount ?? max(1, leg.amount - leg.refunded))
         return try await refund(donation, try Self.shares(of: donation, [part]), reason, once: key, answer)
+    }
+
+    private func noteAdminWrite(unless user: UserID, organizes events: [EventID], in snapshot: Snapshot) async throws {
+        guard let write = AdminWrite.current else { return }
+        let own = try await organized(events, by: user, in: snapshot)
+        if own.isEmpty || !events.allSatisfy({ own.contains($0) }) { write.noteUseOfRole() }
     }
 
     private func donation(_ id: DonationID, in snapshot: Snapshot) async throws -> Donation? {

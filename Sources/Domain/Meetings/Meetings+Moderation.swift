@@ -34,6 +34,7 @@ extension Meetings {
     func moderated(_ id: MeetingID, by admin: UserID, in txn: Transaction) async throws -> MeetingView {
         let stored = try await txn.meeting(id)
         let isOrganizer = try await txn.effectiveRole(of: admin, in: stored.record.organization) ?? .member >= .manager
+        if !isOrganizer { AdminWrite.current?.noteUseOfRole() }
         let role: MeetingView.Role = isOrganizer ? .organizer : .staff
         let now = try await txn.now()
         return MeetingView(meeting: stored.record, version: stored.version, role: role, attendee: nil, now: now)

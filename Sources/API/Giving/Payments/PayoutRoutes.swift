@@ -111,7 +111,8 @@ package struct PayoutRoutes: RouteGroup {
             reply: .value(Self.payout),
             problems: [.illegalTransition]
         ) { call in
-            try await decide(call.id("payout"), .init(.cancel, by: call.user(), isPrivileged: call.context.isAdmin))
+            let decision = Payouts.Decision(.cancel, by: try call.user(), isPrivileged: call.context.hasAdminRole)
+            return try await decide(call.id("payout"), decision)
         }
     }
 

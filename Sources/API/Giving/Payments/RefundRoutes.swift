@@ -45,7 +45,7 @@ package struct RefundRoutes: RouteGroup {
                     call.body.parts,
                     reason: call.body.reason,
                     by: call.user(),
-                    isPrivileged: call.context.isAdmin,
+                    isPrivileged: call.context.hasAdminRole,
                     once: call.requiredKey,
                     answer: PaymentSchemas.answer
                 )
@@ -64,7 +64,7 @@ package struct RefundRoutes: RouteGroup {
                     amount: call.body.amount,
                     reason: call.body.reason,
                     by: call.user(),
-                    isPrivileged: call.context.isAdmin,
+                    isPrivileged: call.context.hasAdminRole,
                     once: call.requiredKey,
                     answer: PaymentSchemas.answer
                 )

@@ -44,10 +44,13 @@ extension APIContext {
 
     /// Whether the caller may access all users' data. Like `Actor.isAdmin`, it makes a write an admin's write.
     package var isAdmin: Bool {
-        guard caller?.role == .admin else { return false }
+        guard hasAdminRole else { return false }
         AdminWrite.current?.noteUseOfRole()
         return true
     }
+
+    /// Like ``isAdmin``, for a service that tests the caller's own rights first, and then notes the use of the role.
+    package var hasAdminRole: Bool { caller?.role == .admin }
 
     /// Returns an ID from the path. A malformed ID gives 404.
     package func id<ID: Identifier>(_ name: String, as type: ID.Type = ID.self) throws(Problem) -> ID {

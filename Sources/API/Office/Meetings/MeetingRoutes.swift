@@ -158,7 +158,7 @@ struct MeetingRoutes: RouteGroup {
                     of: call.id("meeting"),
                     reason: call.body,
                     by: call.user(),
-                    isAdmin: call.actor().isAdmin,
+                    isAdmin: call.context.hasAdminRole,
                     once: call.key,
                     answer: MeetingSchemas.changed
                 )

@@ -150,7 +150,8 @@ public struct Payouts: Sendable {
         case .approve, .reject:
             guard decision.isPrivileged, known.requester != decision.user else { throw DomainError.forbidden }
         case .pay, .fail: guard decision.isPrivileged else { throw DomainError.forbidden }
-        case .cancel: break
+        case .cancel:
+            if let write = AdminWrite.current, try await !manages(decision.user, known) { write.noteUseOfRole() }
         }
         if let associate = known.associate { return try await apply(decision, to: known, of: associate) }
         for _ in 0..<Self.maxAttempts {
@@ -284,6 +285,14 @@ public struct Payouts: Sendable {
 
     func all(_ page: PageRequest, _ snapshot: Snapshot) async throws(TransactionError) -> Page<Payout> {
         try await snapshot.page(Payout.byAge, under: PayoutKeys.list, page).map(\.record)
+    }
+
+    /// Returns whether a user may cancel a payout without the admin role.
+    private func manages(_ user: UserID, _ payout: Payout) async throws -> Bool {
+        if let associate = payout.associate { return user == associate }
+        let snapshot = try await services.database.snapshot()
+        guard let event = try await snapshot.event(payout.event) else { return false }
+        return try await organizers.mayOrganize(user, event, in: snapshot)
     }
 
     private func event(_ id: EventID, for user: UserID, isPrivileged: Bool) async throws -> Event {

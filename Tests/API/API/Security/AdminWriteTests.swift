@@ -70,6 +70,31 @@ import Testing
             expect(try await scene.adminWrites().isEmpty)
         }
     }
+
+    @Test func anAdminRefundsAndCancelsOnlyTheirOwnWithAnOldLogin() async throws {
+        try await StaffScene.run { scene in
+            let admin = try await scene.signIn(scene.oldAdmin().user).user
+            let olga = try await scene.client.user("olga")
+            var requests: [(text: String, isOwn: Bool)] = []
+            for owner in [admin, olga] {
+                let event = try await scene.client.event(as: owner)
+                try await scene.fund(event, as: olga)
+                let gift = try await scene.send("GET /events/\(event)/donations", as: owner).json["items"][0]["id"]
+                let payout = try await scene.payout(from: event, as: owner)
+                let draft = #"{"name": "Board", "start": "2037-04-06T10:00", "timeZone": "UTC"}"#
+                let meeting = try await scene.must("POST /meetings \(draft)", as: owner)
+                requests += [
+                    "POST /payouts/\(payout)/cancel", "POST /meetings/\(meeting)/cancel",
+                    #"POST /transactions/\#(gift.string ?? "")/refunds {"amount": 100}"#,
+                ].map { ($0, owner.id == admin.id) }
+            }
+            scene.wait(minutes: 15)
+            for request in requests {
+                let response = try await scene.send(request.text, as: admin)
+                #expect(request.isOwn ? response.status < 300 : response.code == "recent-login-needed", "\(request)")
+            }
+        }
+    }
 }
 
 extension StaffScene {
