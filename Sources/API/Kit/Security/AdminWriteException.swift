@@ -7,13 +7,15 @@ package enum AdminWriteException: Sendable {
     case repair
     /// It writes many keys, one request for each page. It is logged in the background, where repetitions share an entry.
     case bulk
+    /// Like ``bulk`` for a session. Operators' tokens and API keys are exempt.
+    case applicationData
     /// It needs no recent login, and is not logged.
     case exempt
 
     /// By the router's path pattern.
     package static let all: [Endpoint: Self] = Dictionary(
         uniqueKeysWithValues: repairs.map { ($0, Self.repair) } + bulkWrites.map { ($0, Self.bulk) }
-            + (applicationData + backups + inspections).map { ($0, Self.exempt) }
+            + keyWrites.map { ($0, Self.applicationData) } + (backups + inspections).map { ($0, Self.exempt) }
     )
 
     private static let namespace = "/v1/namespaces/{namespace}"
@@ -31,7 +33,7 @@ package enum AdminWriteException: Sendable {
     private static let bulkWrites: [Endpoint] = [.post("\(namespace)/imports"), .post("\(namespace)/reverts")]
 
     /// Programs write these thousands of times a second.
-    private static let applicationData: [Endpoint] = [
+    private static let keyWrites: [Endpoint] = [
         .put("/v1/kv"), .delete("/v1/kv"), .put("/v1/kv/**"), .delete("/v1/kv/**"),
         .post("/v1/kv/transactions"), .put("/v1/kv/transactions"), .delete("/v1/kv/transactions"),
         .put("\(namespace)/kv/**"), .delete("\(namespace)/kv/**"), .delete("\(namespace)/kv"),

@@ -38,7 +38,8 @@ extension Sessions {
         case nil: mode = .usual
         case .bulk: mode = .bulk
         case .repair: mode = .repair
-        case .exempt: return nil
+        case .applicationData where caller.isSession: mode = .bulk
+        case .applicationData, .exempt: return nil
         }
         let phrase = "sent \(endpoint.method.rawValue) \(Self.loggedPath(of: endpoint, context))"
         var tally = SecurityLog.Tally(ActivityAction(AdminWrite.actionName, phrase), in: .actions, by: caller.user)
@@ -61,11 +62,14 @@ extension Sessions {
     /// Refuses to let a session delete a waiting job. Any job may be a step towards the announcement of a sensitive
     /// action, and a hold of effects keeps it waiting.
     package func requireMayDrop(_ job: JobID, _ context: APIContext) throws(Problem) {
-        guard isStrict, job.due != nil, context.caller?.session != nil || context.caller?.operatorLogin != nil else {
-            return
-        }
+        guard isStrict, job.due != nil, context.caller?.isSession == true else { return }
         throw .forbidden.detailed(
             "A waiting job may announce a change to other admins or owners. Only the operator can delete it, with galactl."
         )
     }
+}
+
+extension Caller {
+    /// Whether the caller is a user's session, or an operator who has signed in on the pages.
+    fileprivate var isSession: Bool { session != nil || operatorLogin != nil }
 }

@@ -95,6 +95,19 @@ import Testing
             }
         }
     }
+
+    @Test func onlyASessionNeedsARecentLoginToWriteANamespacesKeys() async throws {
+        try await StaffScene.run { scene in
+            try await scene.client.createNamespace("shop")
+            let (old, put) = (try await scene.oldAdmin().user, "PUT /namespaces/shop/kv/price 5")
+            expect(try await scene.send(put, as: old).code == "recent-login-needed")
+            for (caller, entries) in [(nil, 0), (try await scene.signIn(old).user, 1)] as [(TestUser?, Int)] {
+                expect(try await scene.send(put, as: caller).status < 300)
+                await scene.site.server.users.securityLog.flush()
+                expect(try await scene.adminWrites().count { $0.contains("/shop/kv/") } == entries)
+            }
+        }
+    }
 }
 
 extension StaffScene {
