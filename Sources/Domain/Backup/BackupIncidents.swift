@@ -48,8 +48,8 @@ extension Incident.Kind {
 
 /// Turns the state of the backups into incidents, which are mailed to the admins. Each node reviews it periodically.
 ///
-/// While effects are held, a review raises nothing. A copy of the data must stay silent, and the mail would wait for
-/// the release, by which time the operator may have started the follower.
+/// On a copy of the data, a review raises nothing. A copy must stay silent, and the mail would wait for the release
+/// of its effects, by which time the operator may have started the follower.
 package actor BackupIncidents {
     /// One nightly backup may fail.
     package static let maxBackupAge = Duration.seconds(48 * 3_600)
@@ -73,14 +73,14 @@ package actor BackupIncidents {
     package init(_ followers: BackupFollowers) { self.followers = followers }
 
     /// Raises and resolves incidents. It writes only if something has changed.
-    package func review(holdsEffects: Bool) async throws {
+    package func review(isCopy: Bool) async throws {
         guard followers.hasDestinations else { return }
         let snapshot = try await followers.database.snapshot()
         let now = snapshot.timestamp
         let problems = try await Self.findings(followers, in: snapshot, at: now).filter { $0.detail != nil }
         let pairs = problems.map { ($0.subject, deadlines[$0.subject] ?? now.instant.advanced(by: $0.gracePeriod)) }
         deadlines = Dictionary(pairs) { first, _ in first }
-        let due = Set(deadlines.filter { !holdsEffects && now.instant >= $0.value }.keys)
+        let due = Set(deadlines.filter { !isCopy && now.instant >= $0.value }.keys)
         try await Self.apply(followers, raising: due)
     }
 

@@ -142,6 +142,22 @@ import Testing
         }
     }
 
+    @Test(arguments: [true, false]) func anAdminsHoldDelaysOnlyTheMail(isAvailable: Bool) async throws {
+        try await Scene.run { scene, monitors async throws in
+            let effects = scene.server.platform.effects
+            for (mode, messages) in [(Effects.Mode.hold, [0, 1]), (.run, [1, 1])] {
+                _ = try await effects.set(mode, nil, ifVersion: effects.setting().version, by: nil)
+                scene.isAvailable.withLockedValue { $0 = true }
+                if mode == .run, !isAvailable { await scene.play([:], rounds: 1, on: monitors) }
+                await scene.play([1: [Self.lostNode]], rounds: 1, on: monitors)
+                scene.isAvailable.withLockedValue { $0 = isAvailable }
+                await scene.play([1: [Self.lostNode]], on: monitors)
+                expect(await scene.incidents().count == (isAvailable ? 1 : 0))
+                expect(try await scene.messages() == messages)
+            }
+        }
+    }
+
     @Test func aFailedVerificationIsTheOnlyProblemOfANewServer() async throws {
         let server = try await TestServer()
         let database = server.platform.services.database

@@ -1,4 +1,5 @@
 internal import APIKit
+internal import APIStore
 internal import Domain
 internal import KVStore
 internal import Logging
@@ -9,7 +10,8 @@ internal import ServiceLifecycle
 ///     problem ─ grace period ─▶ stored incident ─▶ the mail queue, and the first node's request to the webhook
 ///                                      └─ the store cannot write ─▶ this node sends both itself
 ///
-/// It is silent while effects are held, or while it has never been able to read whether they are.
+/// It is silent on a copy of the data, and until it has read that the data is not one. Any other hold of effects delays
+/// only the mail, because a stolen session must not silence incidents.
 actor FindingMonitor: Service {
     private static let roundsPerGracePeriod = 5
     /// One commit may fail because of an election.
@@ -38,7 +40,7 @@ actor FindingMonitor: Service {
     /// By the incident's key.
     private var problems: [[UInt8]: Progress] = [:]
     private var hasReadIncidents = false
-    private var holdsEffects = true
+    private var hold: BackupMonitor.Hold? = .copy
 
     init(
         _ platform: Platform,
@@ -77,11 +79,11 @@ actor FindingMonitor: Service {
             var progress = problems[key] ?? Progress(problem: problem)
             progress.problem = problem
             let graceRounds = Self.roundsPerGracePeriod * problem.rule.gracePeriods
-            if progress.rounds >= graceRounds, !holdsEffects { await report(&progress, findings) }
+            if progress.rounds >= graceRounds, hold != .copy { await report(&progress, findings) }
             progress.rounds += 1
             problems[key] = progress
         }
-        if let stored, findings.isFirstNode, !holdsEffects { await sender.post(stored: stored) }
+        if let stored, findings.isFirstNode, hold != .copy { await sender.post(stored: stored) }
     }
 
     private func problems(in findings: Findings) -> [[UInt8]: Problem] {
@@ -104,7 +106,7 @@ actor FindingMonitor: Service {
 
     /// Reads all that a report needs once the store has failed, and returns the stored incidents.
     private func readStore(on node: UInt64) async throws -> [Incident] {
-        holdsEffects = try await platform.backupMonitor.holdsEffects()
+        hold = try await platform.backupMonitor.hold()
         try await sender.readRecipients()
         let snapshot = try await platform.services.database.snapshot()
         let incidents = try await snapshot.allRecords(Incident.self, under: Incident.keys).map(\.record)
@@ -141,7 +143,8 @@ actor FindingMonitor: Service {
         guard progress.storedAt == nil, progress.failures > Self.toleratedFailures,
             progress.problem.rule.scope == .node || findings.isFirstNode
         else { return }
-        await sender.send(unstored: incident)
+        if hold == nil { await sender.mail(unstored: incident) }
+        await sender.post(unstored: incident)
     }
 
     private func resolve(_ problem: Problem) async -> Bool {

@@ -46,10 +46,16 @@ actor IncidentSender {
         }
     }
 
-    func send(unstored incident: Incident) async {
+    func mail(unstored incident: Incident) async { await send(unstored: incident, to: admins) }
+
+    func post(unstored incident: Incident) async {
+        if let webhook { await send(unstored: incident, to: [webhook]) }
+    }
+
+    private func send(unstored incident: Incident, to recipients: [String]) async {
         sentUnstored = sentUnstored.filter { ContinuousClock.now < $0.value + Self.repeatInterval }
         let mail = platform.notifications.mailDiagnostics
-        for recipient in admins + [webhook].compactMap({ $0 }) {
+        for recipient in recipients {
             let message = Message(incident: incident.key.bytes, recipient: recipient)
             guard sentUnstored[message] == nil else { continue }
             let result =

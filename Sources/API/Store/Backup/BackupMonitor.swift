@@ -71,16 +71,27 @@ package final class BackupMonitor: Service {
             _ = try await services.database.transact { try await RecoveryHold.begin(at: recovery, in: $0) }
             try await followers.endHistoriesAfterRecovery()
         }
-        let reading = try await read()
+        _ = try await read()
         // A cluster that cannot write is still read at the usual pace.
-        try? await incidents.review(holdsEffects: reading.holdsEffects)
+        try? await incidents.review(isCopy: hold() == .copy)
     }
 
-    /// Includes the holds that this node has yet to store.
-    package func holdsEffects() async throws(TransactionError) -> Bool {
-        if await jobs.workers.isHoldPending { return true }
+    /// Why effects are held.
+    package enum Hold: Sendable {
+        /// An admin or an operator has set `effects`.
+        case requested
+        /// The data was restored, recovered or copied.
+        case copy
+    }
+
+    func holdsEffects() async throws(TransactionError) -> Bool { try await hold() != nil }
+
+    /// Returns nil if effects run. Includes the holds that this node has yet to store.
+    package func hold() async throws(TransactionError) -> Hold? {
+        if await jobs.workers.isHoldPending { return .copy }
         let setting = try await effects.setting(in: services.database.snapshot())
-        return setting.record.mode == .hold || setting.version < services.database.recoveredAt
+        if effects.isCopy(setting.record) || setting.version < services.database.recoveredAt { return .copy }
+        return setting.record.mode == .hold ? .requested : nil
     }
 
     func now() async throws(TransactionError) -> Timestamp { try await services.database.snapshot().timestamp }
