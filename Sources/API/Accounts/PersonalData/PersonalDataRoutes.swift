@@ -42,13 +42,18 @@ struct PersonalDataRoutes: RouteGroup {
             Route(
                 .delete("/v1/users/me"),
                 "Deletes the caller's account and erases their data. This cannot be undone.",
-                details: "Ends their sessions and recurring donations, and closes their personal events.",
+                details: "Ends their sessions and recurring donations, and closes their personal events. "
+                    + RemainingKeys.details,
                 for: .sessions,
                 body: Self.password,
-                reply: Self.erased,
+                reply: RemainingKeys.linked(from: Self.erased),
                 problems: [.wrongPassword] + Self.obstacles
             ) { call in
-                try await requests.erase(call.user(), password: call.body, address: call.address)
+                let actor = try call.actor()
+                let isComplete = try await requests.erase(actor.user, password: call.body, address: call.address)
+                // Reading the keys uses the admin role, so an earlier read would make the deletion an admin's write.
+                let keys = actor.isAdmin ? try await RemainingKeys.of(actor.user, in: accounts, actor) : nil
+                return (isComplete, keys)
             },
             Route(
                 .get("/v1/users/{id}/export"),

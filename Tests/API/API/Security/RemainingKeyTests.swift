@@ -39,6 +39,17 @@ import Testing
         }
     }
 
+    @Test func anAdminsOwnDeletionLinksToTheKeysAndNeedsOnlyThePassword() async throws {
+        try await StaffScene.run { scene in
+            let (ada, keys) = try await Self.admin(&scene)
+            let link = try #require(HTTPField.Name("Link"))
+            scene.wait(minutes: 15)
+            let response = try await scene.send(#"DELETE /users/me {"password": "\#(ada.user.password)"}"#, as: ada.user)
+            #expect(response.headers[link] == #"</v1/api-keys?createdBy=\#(ada.user.id)>; rel="related""#)
+            expect(try await Self.listed(scene, of: ada.user) == keys)
+        }
+    }
+
     @Test(arguments: [("moderation/users", "remove-admin"), ("moderation/users", "block"), ("personal-data", "erase")])
     func theConsoleRevokesOnlyTheTickedKeys(section: String, step: String) async throws {
         try await StaffScene.run(isStrict: false) { scene in
