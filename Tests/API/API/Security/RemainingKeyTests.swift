@@ -44,7 +44,10 @@ import Testing
             let (ada, keys) = try await Self.admin(&scene)
             let link = try #require(HTTPField.Name("Link"))
             scene.wait(minutes: 15)
-            let response = try await scene.send(#"DELETE /users/me {"password": "\#(ada.user.password)"}"#, as: ada.user)
+            let response = try await scene.send(
+                #"DELETE /users/me {"password": "\#(ada.user.password)"}"#,
+                as: ada.user
+            )
             #expect(response.headers[link] == #"</v1/api-keys?createdBy=\#(ada.user.id)>; rel="related""#)
             expect(try await Self.listed(scene, of: ada.user) == keys)
         }
