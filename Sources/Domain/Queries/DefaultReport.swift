@@ -25,14 +25,12 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
         case .attendance: Self.list("type, holder, gate", of: .tickets, by: .usedAt)
         case .refunds: Self.list(Self.refundColumns, of: .allRefunds)
         case .statement: Self.list(Self.movementColumns + ", reference", of: .movements)
-        case .orders:
-            """
-            select id, at, service, associate, status, source, invoice, currency, amount, tax, earnings, returned
-            from orders
-            where at >= :from and at < :to
-            """
+        case .orders: Self.orderList(Self.orderColumns + ",\n  net, netTax, netEarnings, settlement")
         }
     }
+
+    /// The query for a cluster whose older nodes know no net figures of orders.
+    package var level6Query: String { self == .orders ? Self.orderList(Self.orderColumns) : query }
 
     /// The query for a cluster whose older nodes know none of `all_donations`, `all_sales` and `all_refunds`.
     package var level5Query: String {
@@ -40,7 +38,7 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
         case .donations: Self.list(Self.giftColumns, of: .allGifts)
         case .sales: Self.list(Self.saleColumns, of: .tickets)
         case .refunds: Self.list(Self.refundColumns, of: .refunds)
-        case .attendance, .statement, .orders: query
+        case .attendance, .statement, .orders: level6Query
         }
     }
 
@@ -62,10 +60,29 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
         do { return try QueryPlan(query) } catch { preconditionFailure("a default query is invalid: \(error)") }
     }
 
+    /// Returns the heading of a column in print.
+    package static func heading(of column: String) -> String {
+        let headings = [
+            "at": "Date", "usedAt": "Admitted", "source": "Paid with", "associate": "Helper", "netTax": "Net tax",
+            "netEarnings": "Net earnings",
+        ]
+        return headings[column] ?? column.prefix(1).uppercased() + column.dropFirst()
+    }
+
     private static let giftColumns = "currency, amount, returned, donor, source, message"
     private static let saleColumns = "currency, paid as amount, paidBack as returned, type, status, holder, price, due"
     private static let refundColumns = "currency, amount, status, reason"
     private static let movementColumns = "currency, amount, account, kind"
+    private static let orderColumns =
+        "service, associate, status, source, invoice, currency, amount, tax, earnings, returned"
+
+    private static func orderList(_ columns: String) -> String {
+        """
+        select id, at, \(columns)
+        from orders
+        where at >= :from and at < :to
+        """
+    }
 
     private static func list(_ columns: String, of table: QueryTable, by time: QueryField = .at) -> String {
         """

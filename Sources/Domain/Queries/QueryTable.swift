@@ -31,6 +31,14 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
         fields.map { QueryColumn(name: $0.field.rawValue, type: $0.field.type, about: $0.about) }
     }
 
+    /// The columns of orders that agree with the ledger.
+    static let netOrderFields: [(QueryField, String)] = [
+        (.settlement, "paid, partly-refunded, refunded or charged-back; null without an invoice"),
+        (.net, "What was paid, less refunds and chargebacks; null without an invoice"),
+        (.netDiscount, "The discount on net"), (.netTax, "The tax in net"), (.netTip, "The tip in net"),
+        (.netCommission, "The platform's share of net"), (.netEarnings, "What the associate keeps of net"),
+    ]
+
     var fields: [(field: QueryField, about: String)] {
         let event: [(QueryField, String)] = [(.eventId, "The event's id"), (.event, "The event's name")]
         let currency = (QueryField.currency, "The currency, such as EUR")
@@ -118,11 +126,11 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
                 (.attendee, "The attendee's name; null for a user who has not accepted, and if deleted"),
             ]
         case .orders:
-            return [(.id, "The order's id"), (.at, "When it was accepted")] + event + [
+            let billed: [(QueryField, String)] = [
                 currency, (.amount, "The bill's total; null before the end, and if cancelled for free or waived"),
                 returned,
-                (.discount, "The discount, which the platform pays"), (.tax, "The tax"), (.tip, "The tip"),
-                (.commission, "The platform's share"), (.earnings, "What the associate keeps"),
+                (.discount, "The discount, which the platform pays"), (.tax, "The tax as billed"), (.tip, "The tip"),
+                (.commission, "The platform's share"), (.earnings, "The associate's share as billed"),
                 (.service, "The service's name"), (.zone, "The zone's name"),
                 (.status, "accepted, arrived, started, unpaid, processing, closed or cancelled"),
                 (.outcome, "completed, cancelled or no-show"), (.minutes, "The billed minutes"),
@@ -132,6 +140,7 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
                 (.source, "wallet, card (any method of the gateway), cash, none or waived"),
                 (.invoice, "The invoice's number"),
             ]
+            return [(.id, "The order's id"), (.at, "When it was accepted")] + event + billed + Self.netOrderFields
         }
     }
 }
@@ -148,13 +157,14 @@ enum QueryField: String, Hashable, Sendable {
     case meetingId, meeting, answer, attendee
     case service, zone, outcome, minutes, requester, associate, closedAt, invoice
     case discount, tax, tip, commission, earnings
+    case settlement, netDiscount, netTax, netTip, netCommission, netEarnings
 
     var type: QueryType {
         switch self {
         case .at, .usedAt, .closedAt: .time
         case .amount, .returned, .discount, .tax, .tip, .commission, .earnings, .net, .coveredFee, .fee, .paidOffline:
             .money
-        case .price, .paid, .paidBack, .due: .money
+        case .price, .paid, .paidBack, .due, .netDiscount, .netTax, .netTip, .netCommission, .netEarnings: .money
         case .minutes, .tableNumber: .integer
         default: .text
         }

@@ -42,6 +42,7 @@ package enum ReportSource: Hashable, Sendable {
                 case ..<FeatureLevel.extendedReports: report.level3Query
                 case ..<FeatureLevel.salePrices: report.level4Query
                 case ..<FeatureLevel.paymentMovements: report.level5Query
+                case ..<FeatureLevel.netOrders: report.level6Query
                 default: report.query
                 }
             return ReportContent(title: report.title, query: query, reference: reference)
@@ -107,6 +108,8 @@ extension FeatureLevel {
     static let extendedReports: FeatureLevel = 4
     /// The columns of tickets that include offline and unpaid orders.
     static let salePrices: FeatureLevel = 5
+    /// The columns of orders that deduct refunds and chargebacks.
+    static let netOrders: FeatureLevel = 7
 }
 
 extension QueryPlan {
@@ -116,6 +119,7 @@ extension QueryPlan {
         if plan.isExtended, level < .extendedReports { throw DomainError.upgradeNotFinished }
         if plan.readsSalePrices, level < .salePrices { throw DomainError.upgradeNotFinished }
         if plan.readsOfflineMovements, level < .paymentMovements { throw DomainError.upgradeNotFinished }
+        if plan.readsNetOrders, level < .netOrders { throw DomainError.upgradeNotFinished }
         return plan
     }
 }

@@ -20,6 +20,19 @@ import Testing
         expect(try await world.lines("select sum(minutes), avg(minutes), count(*) from orders") == ["36|4|8"])
     }
 
+    @Test func theNetColumnsOfOrdersSumToTheLedger() async throws {
+        let world = try await QueryWorld()
+        try await world.hire(for: world.event("Gala"))
+        let query = "select minutes, settlement, net from orders where minutes in (1, 3, 7, 8)"
+        expect(try await world.lines(query) == ["1|paid|11.55", "3|partly-refunded|9.65", "7||", "8||"])
+        let balances = try await LedgerBooks(world.node.registry.services).balances().balances
+        let booked = [LedgerAccount.Platform.tax, .commission].map { account in
+            "\(balances.first { $0.account == account }?.money.amount ?? 0)"
+        }
+        let sums = try await world.lines("select sum(netTax), sum(netCommission) from orders")
+        #expect(sums.map { $0.replacing(".", with: "") } == [booked.joined(separator: "|")])
+    }
+
     /// Compares the default reports with each event's balances and totals.
     private func expectTiesToLedger(_ world: QueryWorld, _ events: [EventID], cachedRefunds: Int) async throws {
         let snapshot = try await world.node.database.snapshot()

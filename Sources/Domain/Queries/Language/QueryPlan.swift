@@ -28,6 +28,11 @@ package struct QueryPlan: Sendable {
     /// Whether it has a table that nodes below feature level 6 refuse.
     package var readsOfflineMovements: Bool { [.allDonations, .allSales, .allRefunds].contains(table) }
 
+    /// Whether it has columns that nodes below feature level 7 refuse.
+    package var readsNetOrders: Bool {
+        table == .orders && QueryTable.netOrderFields.contains { fields.contains($0.0) }
+    }
+
     /// The columns that are read from the table. A *source row* has their values in this order.
     var fields: [QueryField] = []
     var filter: Test?

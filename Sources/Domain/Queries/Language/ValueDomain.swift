@@ -31,6 +31,7 @@ enum ValueDomain: Equatable {
             case (.status, .tickets), (.status, .allSales): .choice(Ticket.Status.allCases.map(\.name))
             case (.status, .refunds), (.status, .allRefunds): .choice(Refund.Status.allCases.map(\.name))
             case (.status, .orders): .choice(Order.Status.allCases.map(\.name))
+            case (.settlement, _): .choice(OrderSettlement.allCases.map(\.name))
             case (.outcome, _): .choice(Order.Outcome.allCases.map(\.name))
             case (.answer, _): .choice(MeetingAnswer.allCases.map(\.name))
             case (.account, _): .choice(Fund.allCases.map(\.name))

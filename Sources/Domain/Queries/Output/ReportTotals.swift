@@ -6,9 +6,10 @@ package struct ReportTotals: Sendable {
     private let report: DefaultReport
     private var columns: [(index: Int, name: String, sums: DonorSums)]
 
-    package init(_ report: DefaultReport) {
+    /// - Parameter plan: The query as it was queued, which an earlier release may have done with fewer columns.
+    package init(_ report: DefaultReport, _ plan: QueryPlan) {
         self.report = report
-        columns = report.plan.columns.enumerated().filter { $1.type == .money }.map { ($0, $1.name, DonorSums()) }
+        columns = plan.columns.enumerated().filter { $1.type == .money }.map { ($0, $1.name, DonorSums()) }
     }
 
     package mutating func add(_ row: [QueryValue]) {
@@ -19,7 +20,7 @@ package struct ReportTotals: Sendable {
 
     /// - Parameter run: The finished run, which must have begun at the first row.
     package func lines(after run: QueryRun) -> [String] {
-        var lines = columns.map { ("Total \($0.name)", $0.sums) }
+        var lines = columns.map { ("Total \(DefaultReport.heading(of: $0.name).lowercased())", $0.sums) }
         if report == .statement {
             var closing = run.openingBalance
             for money in columns[0].sums.all { closing.add(money) }

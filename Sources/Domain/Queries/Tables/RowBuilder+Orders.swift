@@ -20,7 +20,7 @@ extension RowBuilder {
             return row { field in
                 switch field {
                 case .event: QueryValue(text: order.details.event.flatMap { events[$0] })
-                case .requester: requesters[index]
+                case .requester: order.details.callerName.map(QueryValue.text) ?? requesters[index]
                 case .associate: associates[index]
                 case .invoice: QueryValue(text: order.billing.invoice.flatMap { numbers[$0]?.description })
                 default: Self.value(of: field, in: order)
@@ -34,6 +34,9 @@ extension RowBuilder {
         // An estimate is no revenue, and neither is a bill that nobody pays.
         let isBilled = order.endedAt != nil && order.status != .cancelled && payment?.status != .waived
         func money(_ amount: Int64) -> QueryValue { isBilled ? .money(Money(amount, bill.currency)) : .null }
+        func net(_ amount: (OrderBill) -> Int64) -> QueryValue {
+            order.billing.net.map { .money(Money(amount($0), bill.currency)) } ?? .null
+        }
         return switch field {
         case .id: QueryValue(id: order.id)
         case .at: .time(order.acceptedAt)
@@ -56,6 +59,13 @@ extension RowBuilder {
         case .tip: money(bill.tip)
         case .commission: money(bill.commission)
         case .earnings: money(bill.earnings)
+        case .settlement: QueryValue(text: order.billing.settlement?.name)
+        case .net: net(\.total)
+        case .netDiscount: net(\.discount)
+        case .netTax: net(\.tax)
+        case .netTip: net(\.tip)
+        case .netCommission: net(\.commission)
+        case .netEarnings: net(\.earnings)
         default: .null
         }
     }

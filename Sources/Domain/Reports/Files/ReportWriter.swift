@@ -34,7 +34,7 @@ struct ReportWriter: Sendable {
         guard report.format.fits(plan) else { throw ReportFailure.tooManyColumns }
         let isPDF = report.format == .pdf
         let builtIn = report.content.reference.flatMap { DefaultReport(rawValue: $0) }
-        totals = builtIn.map { ReportTotals($0) }
+        totals = builtIn.map { [plan] in ReportTotals($0, plan) }
         printed = plan.columns.enumerated().filter { builtIn == nil || !["id", "eventId"].contains($1.name) }.map(
             \.offset
         )
@@ -119,9 +119,7 @@ struct ReportWriter: Sendable {
 
     /// The author of a query names its columns.
     private func title(of column: String) -> String {
-        guard totals != nil else { return column }
-        let titles = ["at": "Date", "usedAt": "Admitted", "source": "Paid with", "associate": "Helper"]
-        return titles[column] ?? column.prefix(1).uppercased() + column.dropFirst()
+        totals == nil ? column : DefaultReport.heading(of: column)
     }
 }
 
