@@ -17,7 +17,14 @@ package struct OrderPart: Hashable, Sendable {
 
     /// Returns nil if the transfer belongs to no order.
     package init?(_ transfer: Transfer) {
-        self.init(transfer.label, transfer.money, from: transfer.debit, to: transfer.credit, transfer.kind, transfer.reference)
+        self.init(
+            transfer.label,
+            transfer.money,
+            from: transfer.debit,
+            to: transfer.credit,
+            transfer.kind,
+            transfer.reference
+        )
     }
 
     /// Returns the same part for both entries of a transfer.

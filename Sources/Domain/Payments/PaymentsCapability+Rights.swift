@@ -9,6 +9,6 @@ extension PaymentsCapability: RightsProvider {
     package static let unconditionalJobs: [JobKind] = [
         DeclineJob.kind, PaymentJob.kind, PaymentDeclined.kind, RefundBegun.kind, DisputeRecheck.kind,
         DisputeWatch.kind, GuestWriteOff.kind, AssociatePayoutChanged.kind, TopUpReversed.kind, PayoutRecheck.kind,
-        RefundRedirected.kind, RefundResend.kind, RefundJob.kind, FeeDeduction.kind,
+        RefundRedirected.kind, RefundResend.kind, RefundJob.kind, FeeDeduction.kind, AssociateDebtSettled.kind,
     ]
 }

@@ -75,7 +75,7 @@ package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
     package static func notificationHandlers(_ notifier: Notifier) -> [JobHandler] {
         [
             PaymentDeclined.handler(notifier), RefundBegun.handler(notifier), RefundRedirected.handler(notifier),
-            AssociatePayoutChanged.handler(notifier),
+            AssociatePayoutChanged.handler(notifier), AssociateDebtSettled.handler(notifier),
         ]
     }
 }

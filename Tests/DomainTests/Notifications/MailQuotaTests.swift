@@ -99,7 +99,7 @@ import Testing
                 "order-searching", "order-unserved", "order-accepted", "order-arrived", "order-started",
                 "order-cancelled", "order-withdrawn", "order-cash", "order-cash-disputed", "order-bill",
                 "order-confirmed", "order-reminder", "order-refunded", "order-chargeback", "associate-offline",
-                "earnings-requested", "earnings-paid", "earnings-stopped",
+                "earnings-requested", "earnings-paid", "earnings-stopped", "earnings-debt-settled",
             ]
         ),
         // It tells managers of an order that one of their own associates has taken.

@@ -23,7 +23,20 @@ struct AssociateMoneyRoutes: RouteGroup {
         payouts = platform.payouts
     }
 
-    var routes: [Route] { [requestPayout, listPayouts, repay] }
+    var routes: [Route] { [listEntries, requestPayout, listPayouts, repay] }
+
+    private var listEntries: Route {
+        Route(
+            .get("/v1/associates/me/entries"),
+            "Lists the changes of the caller's balance as an associate, newest first.",
+            details:
+                "An open payout or a pending card refund lowers the balance at once, and is listed when it is paid.",
+            for: .users,
+            reply: .page(BillSchemas.entry)
+        ) { call in
+            try await money.entries(of: call.actor(), call.page)
+        }
+    }
 
     private var requestPayout: Route {
         Route(

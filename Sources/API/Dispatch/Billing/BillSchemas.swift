@@ -1,6 +1,7 @@
 package import APIKit
 package import APIPlatform
 package import DomainDispatch
+internal import KVStore
 internal import NIOCore
 
 /// The bodies of bills, payments, refunds and invoices, and the responses that the pages share with the routes.
@@ -56,10 +57,10 @@ package enum BillSchemas {
         .integer("earnings", "What the associate keeps.") { $0.earnings },
     ]
 
-    private static let visibleBill = ResponseSchema<InvoiceView>(.anyOf([bill.schema, billWithEarnings.schema])) {
-        view,
-        text in
-        (view.showsEarnings ? billWithEarnings : bill).write(view.invoice.bill, &text)
+    static let visibleBill = ResponseSchema<(bill: OrderBill, showsEarnings: Bool)>(
+        .anyOf([bill.schema, billWithEarnings.schema])
+    ) { value, text in
+        (value.showsEarnings ? billWithEarnings : bill).write(value.bill, &text)
     }
 
     private static let methods = OrderPayment.Method.allCases.map(\.name)
@@ -72,11 +73,14 @@ package enum BillSchemas {
         .choice("status", OrderPayment.Status.allCases.map(\.name)) { $0.payment?.status.name ?? "" },
         .id("id", .orAbsent, "The card payment, under `/v1/payments`.") { $0.payment?.id },
         .text("reason", .orAbsent, "Why it was waived.") { $0.payment?.reason },
-        .id("guarantorId", .orAbsent, "The manager who confirmed the cash, and owes its commission and tax.") {
+        .id("guarantorId", .orAbsent, "The manager who confirmed the cash, if they owe its commission and tax.") {
             $0.cashGuarantor
         },
         .integer("refunded", "Including pending refunds.") { $0.refunded },
         .integer("disputed", "The part of the bill that is currently charged back.") { $0.disputed },
+        .member("settlement", .choice(OrderSettlement.allCases.map(\.name)), .orAbsent, "Absent without an invoice.") {
+            $0.settlement?.name
+        },
     ]
 
     // MARK: Invoices and refunds
@@ -92,7 +96,9 @@ package enum BillSchemas {
         .member("seller", seller) { $0.invoice },
         .member("buyer", buyer) { $0.invoice },
         .choice("paidBy", methods, "`none` if the total is 0.") { $0.invoice.paidBy.name },
-        .member("bill", visibleBill, "A credit note has the amounts that it returns, as positive numbers.") { $0 },
+        .member("bill", visibleBill, "A credit note has the amounts that it returns, as positive numbers.") {
+            ($0.invoice.bill, $0.showsEarnings)
+        },
     ]
 
     private static let serviceMembers: [ResponseSchema<InvoiceView>.Member] = [
@@ -110,7 +116,7 @@ package enum BillSchemas {
 
     private static let buyer = ResponseSchema<Invoice>(
         "InvoiceBuyer",
-        [.id("userId") { $0.buyer }, .text("name") { $0.buyerName }]
+        [.id("userId", "A caller's id belongs to no account.") { $0.buyer }, .text("name") { $0.buyerName }]
     )
 
     static let refund = ResponseSchema<OrderRefund>("OrderRefund", refundMembers)
@@ -131,6 +137,20 @@ package enum BillSchemas {
     ]
 
     // MARK: Associates and promo codes
+
+    static let entry = ResponseSchema<AssociateEntry>("AssociateEntry", entryMembers)
+
+    private static let entryMembers: [ResponseSchema<AssociateEntry>.Member] = [
+        .id("id", "The transaction.") { $0.posting.transfer },
+        .choice("kind", Transfer.NamedKind.allCases.map(\.name)) { $0.posting.entry.namedKind.name },
+        .text("label", .orAbsent, "A more specific reason than `kind`, such as `order-tax-refund`.") {
+            $0.posting.entry.labelName
+        },
+        .integer("amount", "Negative if it lowers the balance.") { $0.posting.entry.money.amount },
+        .currency("currency") { $0.posting.entry.money.currency },
+        .time("createdAt") { $0.posting.at.instant },
+        .id("orderId", .orAbsent, "Also for a refund or a chargeback.") { $0.order },
+    ]
 
     static let repayment = ResponseSchema<AssociateRepayment>(
         "AssociateRepayment",

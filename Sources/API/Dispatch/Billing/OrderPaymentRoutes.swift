@@ -64,7 +64,8 @@ struct OrderPaymentRoutes: RouteGroup {
             "Records whether an order was paid in cash. For its associate and managers.",
             details: """
                 `false` makes `payment.status` `disputed`. A manager then decides: `true` closes the order, and `false` \
-                leaves it to be paid anew. Commission and tax are taken from the balance of the one who sends `true`.
+                leaves it to be paid anew. Commission and tax are taken from the balance of the one who sends `true`. \
+                If the seller owns the site, the associate always owes them, and may send `true` after `false`.
                 """,
             for: .users(foreign: 404),
             key: .required,
@@ -87,7 +88,10 @@ struct OrderPaymentRoutes: RouteGroup {
         Route(
             .refundOrder,
             "Refunds an order in full or in part, and issues a credit note. For managers.",
-            details: "Every part of the bill is reversed in proportion. Cash must be returned by hand.",
+            details: """
+                Every part of the bill is reversed in proportion. Cash must be returned by hand. If the seller owns the \
+                site, admins can refund too, and earnings that were paid out become the associate's debt.
+                """,
             for: .users(foreign: 404),
             key: .required,
             isBodyOptional: true,

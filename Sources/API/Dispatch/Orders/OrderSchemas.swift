@@ -79,7 +79,12 @@ package enum OrderSchemas {
     private static let viewMembers: [ResponseSchema<OrderView>.Member] = [
         .member("requester", party) { $0.requester },
         .member("associate", party) { $0.associate },
-        .member("bill", bill, "An estimate until `endedAt`.") { $0 },
+        .member("bill", BillSchemas.visibleBill, "An estimate until `endedAt`.") {
+            ($0.order.bill, $0.role != .requester)
+        },
+        .member("netBill", BillSchemas.visibleBill, .orAbsent, "The invoice less refunds and chargebacks.") { view in
+            view.order.billing.net.map { ($0, view.role != .requester) }
+        },
         .text("correctionReason", .orAbsent, "Why a manager lowered the bill.") { $0.order.billing.correctionReason },
         .integer("cancelFee", "The service's, but at most the estimate. Before tax.") {
             $0.order.terms.rules.cancelFee
@@ -103,12 +108,6 @@ package enum OrderSchemas {
         .text("note", .orNull) { $0.note },
         .text("promoCode", .orNull) { $0.promoCode },
     ]
-
-    private static let bill = ResponseSchema<OrderView>(
-        .anyOf([BillSchemas.bill.schema, BillSchemas.billWithEarnings.schema])
-    ) { view, text in
-        (view.role == .requester ? BillSchemas.bill : BillSchemas.billWithEarnings).write(view.order.bill, &text)
-    }
 
     private static let party = ResponseSchema<OrderParty>(
         "OrderParty",

@@ -5,7 +5,7 @@ internal import APIPlatform
 internal import DomainDispatch
 internal import KVStore
 
-/// An associate's balances: payouts of what they have earned, and repayments of what they owe.
+/// An associate's balances and their entries, payouts of what they have earned, and repayments of what they owe.
 struct AssociateMoneyPages: DispatchPageGroup {
     static let path = "/associate/money"
 
@@ -13,7 +13,12 @@ struct AssociateMoneyPages: DispatchPageGroup {
 
     private var money: AssociateMoney { platform.associateMoney }
 
-    var routes: [PageRoute] { [PageRoute(Self.path, for: .users, show: show, send: send)] }
+    var routes: [PageRoute] {
+        [
+            PageRoute(Self.path, for: .users, show: show, send: send),
+            PageRoute(Self.path + "/feed", for: .users, show: follow),
+        ]
+    }
 
     private struct View: Sendable {
         struct Balance: Sendable {
@@ -26,16 +31,21 @@ struct AssociateMoneyPages: DispatchPageGroup {
         let zone: String
         let balances: [Balance]
         let payouts: [MoneyPages.PayoutRow]
-        let more: String?
+        let morePayouts: String?
+        let entries: [EarningsRow]
+        let moreEntries: String?
     }
 
     /// Each currency has its own form, so its code is part of the fields' names.
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let actor = try call.actor()
-        let page = try await money.payouts(of: actor, call.page(limit: 20))
+        let (snapshot, request) = (try await database.snapshot(), try call.page(ofList: "entries", limit: 50))
+        let entries = try await snapshot.associateEntries(of: actor.user, request)
+        let holds = request.after == nil ? try await snapshot.associateHolds(of: actor.user) : []
+        let page = try await money.payouts(of: actor, call.page(ofList: "payouts", limit: 20))
         var form = call.form
         var balances: [View.Balance] = []
-        for balance in try await database.snapshot().associateBalances(of: actor.user) where balance.amount != 0 {
+        for balance in try await snapshot.associateBalances(of: actor.user) where balance.amount != 0 {
             let (code, size) = (balance.currency.code, Money(abs(balance.amount), balance.currency))
             form.suggest(MoneyText.plain(size), for: "amount" + code)
             form.suggest(page.items.first?.bankAccount, for: "account" + code)
@@ -61,9 +71,35 @@ struct AssociateMoneyPages: DispatchPageGroup {
             zone: TimeText.zone(clock.zone),
             balances: balances,
             payouts: page.items.map { .init($0, clock) },
-            more: call.next(page)
+            morePayouts: call.next(page, ofList: "payouts"),
+            entries: holds.reversed().map { EarningsRow(hold: $0, now: now) }
+                + entries.items.map { EarningsRow($0, now: now) },
+            moreEntries: call.next(entries, ofList: "entries")
         )
-        return .page("associate-money", view, title: "Your balance", form: form)
+        let feed = RecordWatch.url(of: Self.path, in: try await Self.state(of: actor.user, in: snapshot))
+        return .page(
+            "associate-money",
+            view,
+            title: "Your balance",
+            form: form,
+            feed: call.query["cursor"] == nil ? feed : nil
+        )
+    }
+
+    /// Changes with every movement of money. Paying a payout leaves the balance as it is, and ends a hold.
+    private static func state(of user: UserID, in snapshot: Snapshot) async throws -> String {
+        let balances = try await snapshot.associateBalances(of: user).map { "\($0.amount)" }
+        return "\(try await snapshot.associateHolds(of: user).count)." + balances.joined(separator: ".")
+    }
+
+    @Sendable private func follow(_ call: PageCall) async throws -> PageReply {
+        let user = try call.user()
+        let ranges = AssociateEntry.changeRanges(of: user)
+        let watch = RecordWatch(database: database, range: ranges.entries, otherRanges: [ranges.holds], page: Self.path)
+        {
+            RecordWatch.Reading(state: try await Self.state(of: user, in: database.snapshot())) { [] }
+        }
+        return .feed(watch.feed(call))
     }
 
     @Sendable private func send(_ call: PageCall) async throws -> PageReply {

@@ -35,6 +35,8 @@ struct OrderPageView: Sendable {
         let total: String
         /// The commission and tax that confirming costs.
         let dues: String
+        /// Whether the reader owes the dues, rather than the helper for whom they decide.
+        let isOwedByReader: Bool
         let confirm: String
         /// Nil unless somebody claims that cash was paid.
         let deny: String?
@@ -134,7 +136,6 @@ struct OrderPageView: Sendable {
         if view.role != .requester, order.status != .cancelled, order.billing.payment?.status != .waived {
             earnings = Self.earnings(of: view)
         }
-        addSettlementForms(view, form)
         let hasNoFields = order.status == .processing || isEstimate && view.role != .associate
         if hasNoFields { withoutScript = ScriptlessReload(address: order.id.page) }
     }
@@ -160,14 +161,15 @@ struct OrderPageView: Sendable {
         )
     }
 
-    private mutating func addSettlementForms(_ view: OrderView, _ form: Form) {
+    mutating func addSettlementForms(_ view: OrderView, hasTrustedSeller: Bool, _ form: Form) {
         let order = view.order
         let money = { MoneyText.exact(Money($0, order.bill.currency)) }
         if view.isManager, order.billing.refundable > 0 {
             let isCash = order.billing.payment?.method == .cash
             let hint =
                 "Leave it empty to refund the rest, \(money(order.billing.refundable))."
-                + (isCash ? " Cash is returned by hand." : "")
+                + (isCash ? " Cash is returned by hand." : " The helper’s share is taken from their balance.")
+                + (hasTrustedSeller && !isCash ? " That can cancel an open payout, or leave a debt." : "")
             let fields = [
                 LabelledField("amount", "Amount", hint: hint, mode: "decimal", in: form),
                 LabelledField("reason", "Reason (optional)", in: form),
@@ -178,7 +180,8 @@ struct OrderPageView: Sendable {
         if view.isManager { waiver = LabelledField("reason", "Reason", hint: "Both parties see it", in: form) }
         let claim = order.billing.payment?.status
         let isDisputed = claim == .disputed
-        guard view.role == .manager || view.role == .associate && (!isDisputed || view.isManager) else {
+        guard view.role == .manager || view.role == .associate && (!isDisputed || view.isManager || hasTrustedSeller)
+        else {
             return
         }
         let isOwn = view.role == .associate
@@ -191,6 +194,7 @@ struct OrderPageView: Sendable {
             tip: LabelledField("cashTip", tr("Tip in cash"), hint: tr("Optional"), mode: "decimal", in: form),
             total: money(order.bill.total - order.bill.tip),
             dues: money(order.bill.commission + order.bill.tax),
+            isOwedByReader: isOwn || !hasTrustedSeller,
             confirm: isOwn ? tr("I have received the cash") : "The cash was paid",
             deny: isDisputed && !isOwn
                 ? "No cash was paid" : claim == .awaitingCash && isOwn ? tr("I did not receive it") : nil

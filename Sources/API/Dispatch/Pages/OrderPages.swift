@@ -53,6 +53,7 @@ struct OrderPages: DispatchPageGroup {
         var form = call.form
         var view = OrderPageView(found, searchesAgain: searchesAgain, form, platform.positions, now: now)
         if found.role == .requester, order.status == .unpaid { view.payment = try await paymentForm(found, &form) }
+        view.addSettlementForms(found, hasTrustedSeller: try await database.snapshot().hasTrustedSeller(order), form)
         if found.isManager { try await addManagerForms(order, call, to: &view) }
         view.documents = try await documents(of: order, for: call.actor())
         if order.status == .closed { try await addFeedback(found, call, to: &view) }

@@ -18,7 +18,7 @@ extension PaymentsCapability: NoticeLinkProvider {
     static func link(to subject: NoticeSubject, kind: String) -> String? {
         switch subject.type {
         case "payout": "/organize"
-        case "associate-payout": "/associate"
+        case "associate-payout", "associate-debt": "/associate/money"
         case "refund" where kind == "refund-to-wallet": MenuEntry.wallet.path
         case "payment", "refund": "/me"
         default: nil

@@ -44,6 +44,11 @@ package struct AssociateMoney: Sendable {
         try await payouts.payouts(ofAssociate: actor.user, page)
     }
 
+    /// Lists the posted changes of the caller's balance, newest first.
+    package func entries(of actor: Actor, _ page: PageRequest) async throws -> Page<AssociateEntry> {
+        try await services.database.snapshot().associateEntries(of: actor.user, page)
+    }
+
     /// Repays a debt from the caller's wallet.
     ///
     /// - Returns: The outcome. Refusals: `no-debt` if less is owed, `insufficient-funds`.

@@ -1,3 +1,4 @@
+internal import DomainAccounts
 internal import DomainCore
 
 /// A manager's change to an unpaid bill. It can only lower it, so that nobody owes more than they have seen.
@@ -43,6 +44,7 @@ extension OrderEditor {
     mutating func correct(_ correction: BillCorrection, by manager: UserID) async throws {
         let corrected = try correction.applied(to: order)
         guard corrected.computedBill != order.bill || corrected.minutes != order.minutes else { return }
+        try await recordActivity(.orderCorrected, amount: order.bill.total - corrected.computedBill.total, by: manager)
         order = corrected
         try take(.corrected, by: manager)
         try await settleEnd()

@@ -23,7 +23,8 @@ package struct OrderBilling: Record, Hashable {
     /// The gross to which a manager has lowered the bill.
     package internal(set) var correctedPrice: Int64?
     package internal(set) var correctionReason: String?
-    /// The manager who has confirmed cash in the associate's place, and so owes its commission and tax.
+    /// The manager who has confirmed cash in the associate's place, and so owes its commission and tax. The
+    /// managers of a trusted seller do not.
     package internal(set) var cashGuarantor: UserID?
     package var unknownFields = UnknownFields()
 

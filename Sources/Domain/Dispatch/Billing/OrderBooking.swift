@@ -8,8 +8,8 @@ internal import DomainLedger
 ///     order-discount     promo → associate                          discount
 ///     order-commission   associate → commission                     commission
 ///
-/// The associate's account therefore grows by the earnings, less the total if they hold it in cash. If a manager has
-/// confirmed the cash, the manager's account pays tax and commission instead.
+/// The associate's account therefore grows by the earnings, less the total if they hold it in cash. If the cash has a
+/// guarantor, the guarantor's account pays tax and commission instead.
 struct OrderBooking {
     struct Leg {
         let label: Transfer.Label

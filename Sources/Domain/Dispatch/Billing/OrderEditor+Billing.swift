@@ -19,10 +19,11 @@ extension OrderEditor {
     }
 
     /// Records that nobody pays. Nothing is booked, and the discount returns to its budget.
-    mutating func settleWaiver(reason: String) async throws {
+    mutating func settleWaiver(reason: String, by user: UserID) async throws {
         order.billing.bill.tip = 0
         order.billing.payment = OrderPayment(.nothing, .waived, at: now, reason: reason)
         try await txn.returnPromo(order.billing.promo, of: order.request.rawValue)
+        try await recordActivity(.orderWaived, amount: order.bill.total, by: user)
     }
 
     /// Closes the order, books its bill and issues its invoice.
@@ -44,7 +45,7 @@ extension OrderEditor {
         try await txn.keepPromo(promo, of: request, amount: order.bill.discount, usedBy: order.id.rawValue)
         let names = (
             seller: try await txn.displayName(of: order.organization) ?? Notification.erasedName,
-            buyer: try await txn.disclose(.acting(order.requester)).name ?? Notification.erasedName
+            buyer: try await buyerName() ?? Notification.erasedName
         )
         try await issue(InvoiceID(ids[0]), order.bill, names: names, correction: nil, transfers)
         order.billing.invoice = InvoiceID(ids[0])
@@ -68,6 +69,7 @@ extension OrderEditor {
         try await issue(InvoiceID(ids[0]), part, names: names, correction: correction, transfers)
         order.billing.credited = order.billing.credited + part
         try take(.refunded, by: actor)
+        if let actor { try await recordActivity(.orderRefunded, amount: part.total, by: actor) }
         var toRequester: [Transfer] = []
         for transfer in transfers {
             if refund.target != .cash, transfer.label == .order || transfer.label == .orderTax {
@@ -115,6 +117,10 @@ extension OrderEditor {
     }
 
     // MARK: Invoices
+
+    private func buyerName() async throws -> String? {
+        order.details.isForCaller ? order.details.callerName : try await txn.disclose(.acting(order.requester)).name
+    }
 
     private func issue(
         _ id: InvoiceID,

@@ -63,7 +63,7 @@ struct OrderMoneyRule: GlobalVerificationRule {
         if !(order.bill - billing.credited).isConsistent {
             report.breach(Self.rule, "the credit notes of order \(order.id) exceed its bill")
         }
-        if isPaid { add(order) }
+        if let net = billing.net { add(net, of: order) }
         guard let id = billing.payment?.id else { return [] }
         return [
             Expectation(Self.rule, payment: id, of: order.requester, "the payment of order \(order.id)") { payment in
@@ -73,8 +73,7 @@ struct OrderMoneyRule: GlobalVerificationRule {
         ]
     }
 
-    private mutating func add(_ order: Order) {
-        let net = order.bill - order.billing.credited - order.billing.chargedBack
+    private mutating func add(_ net: OrderBill, of order: Order) {
         let isCash = order.billing.payment?.method == .cash
         let amounts = [isCash ? 0 : net.total - net.tax, net.tax, net.discount, net.commission]
         for (label, amount) in zip(Transfer.Label.orderParts, amounts) where amount != 0 {
@@ -86,21 +85,10 @@ struct OrderMoneyRule: GlobalVerificationRule {
 
     /// A pending transfer counts: it belongs to a refund, whose credit note is already issued.
     private mutating func subtract(_ transfer: Transfer) {
-        guard let label = transfer.label, label.isOrderPart, transfer.state == .posted || transfer.state == .pending
-        else { return }
-        func associate(_ account: LedgerAccount) -> UserID? {
-            if case .associate(let user) = account { user } else { nil }
-        }
-        let isForward =
-            switch (label, transfer.credit) {
-            case (.orderTax, .platform(.tax, _)), (.orderCommission, .platform(.commission, _)): true
-            case (.order, .associate), (.orderDiscount, .associate): true
-            default: false
-            }
-        let user = label == .orderTax ? nil : associate(transfer.credit) ?? associate(transfer.debit)
-        let amount = Int128(transfer.money.amount)
-        differences[Part(label: label, associate: user, currency: transfer.money.currency), default: 0] -=
-            isForward ? amount : -amount
+        guard let found = OrderPart(transfer), transfer.state == .posted || transfer.state == .pending else { return }
+        let user = found.label == .orderTax ? nil : found.associate
+        let part = Part(label: found.label, associate: user, currency: found.money.currency)
+        differences[part, default: 0] -= Int128(found.money.amount)
     }
 
     private static func order(of payment: Payment) -> [Expectation] {

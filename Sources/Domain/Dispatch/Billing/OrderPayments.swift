@@ -100,6 +100,8 @@ package struct OrderPayments: Sendable {
     /// Records whether cash was received. For the associate or a manager; once the associate has denied it, only for a
     /// manager, whose denial leaves the order to be paid anew. Commission and tax are owed by the one who confirms.
     ///
+    /// With a trusted seller, the associate always owes them, and may withdraw their denial by confirming.
+    ///
     /// - Parameter tip: Nil for the tip that the requester has announced, if any.
     /// - Returns: The outcome. Refusals: `already-paid`, `payment-in-progress`, `illegal-transition`, `cash-disputed`.
     /// - Throws: ``DomainError`` `not-found`, `forbidden`, `invalid`; or a store error.
@@ -114,26 +116,13 @@ package struct OrderPayments: Sendable {
         try Self.validate(tip: tip ?? 0)
         return try await Requests(context.services).run(key, .init(.changedOrder, id)) { txn in
             let (found, role) = try await txn.order(id, for: actor, context)
-            let isManager = try await context.organizers.mayOrganize(
-                actor.user,
-                for: found.record.organization,
-                in: txn
-            )
-            // A party who is a manager does not judge their own case, but an associate may admit that they were paid.
-            let isDecider = role == .manager || role == .associate && isManager && received
-            try Self.requireConfirmable(found.record, received: received, as: isDecider ? .manager : role)
+            guard role != .requester else { throw DomainError.forbidden }
+            try Self.requireUnpaid(found.record, as: role)
             var editor = try await OrderEditor(found.record, context, in: txn)
             if received {
-                editor.order.billing.bill.tip = tip ?? editor.order.bill.tip
-                if role == .manager, txn.level >= .managedOrders { editor.order.billing.cashGuarantor = actor.user }
-                try await editor.close(paidBy: .cash, .paid, by: actor.user)
-            } else if editor.order.billing.payment?.status != .disputed {
-                editor.order.billing.payment = OrderPayment(.cash, .disputed, at: editor.now)
-                try editor.take(.cashDisputed, by: actor.user)
-            } else if isDecider {
-                editor.order.billing.bill.tip = 0
-                editor.order.billing.payment = OrderPayment(.cash, .declined, at: editor.now)
-                try editor.take(.cashDisputed, by: actor.user)
+                try await editor.confirmCash(tip: tip, by: actor.user, as: role)
+            } else {
+                try await editor.denyCash(by: actor.user, as: role)
             }
             try await editor.save()
             return answer(try await txn.orderView(of: editor.order, as: role))
@@ -193,16 +182,6 @@ package struct OrderPayments: Sendable {
                 "The associate has been asked to confirm cash. If they do not, pay another way from \(until) on."
             throw DomainError(.conflict, "payment-in-progress", detail)
         }
-    }
-
-    @inline(never) private static func requireConfirmable(
-        _ order: Order,
-        received: Bool,
-        as role: Order.Role
-    ) throws(DomainError) {
-        guard role != .requester else { throw .forbidden }
-        try requireUnpaid(order, as: role)
-        if received, role != .manager, order.billing.payment?.status == .disputed { throw .cashDisputed }
     }
 }
 

@@ -22,7 +22,7 @@ package struct OrderRefunds: Sendable {
         self.refunds = refunds
     }
 
-    /// Refunds an order in full or in part. For managers.
+    /// Refunds an order in full or in part. For managers, and for admins if the seller is trusted.
     ///
     /// - Parameter amount: Nil for all that has not been refunded.
     /// - Returns: The outcome. Refusals: `not-paid`, `refund-too-large`, `disputed`, `insufficient-funds`,
@@ -44,7 +44,7 @@ package struct OrderRefunds: Sendable {
             return try plan(order, amount, reason, isErased: try await txn.isErased(requester))
         } reverse: { refund, txn in
             let transfers = try await OrderPurpose(context: context).reverse(for: refund, by: actor.user, in: txn)
-            try await Self.requireFunds(for: transfers, in: txn)
+            try await Self.cover(transfers, of: refund, in: txn)
             return transfers
         } answer: { refund, txn in
             answer(try await Self.withCreditNote(refund, txn))
@@ -86,27 +86,30 @@ package struct OrderRefunds: Sendable {
         return OrderRefund(refund: refund, creditNote: note, showsEarnings: true)
     }
 
-    /// Refuses to return money that has been paid out. Anybody can manage an organization, so two users could otherwise
-    /// collect an order's money twice. A debt from cash orders alone does not stand in the way.
+    /// Handles a refund that exceeds the associate's balance.
+    ///
+    /// A trusted seller's takes the money from open payouts, and leaves the rest as a debt. Any other seller's is refused
+    /// if the associate has a payout. A debt from cash orders alone does not stand in the way.
     ///
     /// - Parameter transfers: The transfers to the requester, which are not posted yet.
-    private static func requireFunds(for transfers: [Transfer], in txn: Transaction) async throws {
+    private static func cover(_ transfers: [Transfer], of refund: Refund, in txn: Transaction) async throws {
+        let currency = refund.money.currency
         guard let transfer = transfers.first(where: { $0.label == .order }), case .associate(let user) = transfer.debit,
-            try await txn.associateBalance(of: user, in: transfer.money.currency) < transfer.money.amount,
-            try await Payouts.hasPaidOut(toAssociate: user, transfer.money.currency, in: txn)
+            try await txn.associateBalance(of: user, in: currency) < transfer.money.amount
         else { return }
-        throw DomainError(
-            .conflict,
-            "insufficient-funds",
-            "The associate's balance is too low: the money was paid out."
-        )
+        if try await txn.hasTrustedSeller(txn.order(paidBy: refund.purpose)) {
+            try await Payouts.voidUncovered(ofAssociate: user, currency, beforeRefundOf: transfer.money.amount, in: txn)
+        } else if try await Payouts.hasPaidOut(toAssociate: user, currency, in: txn) {
+            throw DomainError.earningsPaidOut(refundingTo: refund.target)
+        }
     }
 
     private func managedOrder(_ id: OrderID, _ actor: Actor, _ view: some RecordView) async throws -> Order {
-        let order = try await view.order(id, for: actor, context).order.record
-        guard try await context.organizers.mayOrganize(actor.user, for: order.organization, in: view) else {
-            throw DomainError.forbidden
-        }
+        guard let order = try await view.order(id)?.record else { throw DomainError.notFound }
+        if try await context.organizers.mayOrganize(actor.user, for: order.organization, in: view) { return order }
+        guard order.party(actor.user) == nil else { throw DomainError.forbidden }
+        guard actor.isAdmin else { throw DomainError.notFound }
+        guard try await view.hasTrustedSeller(order) else { throw DomainError.onlySellerRefunds }
         return order
     }
 
@@ -145,5 +148,21 @@ package struct OrderRefunds: Sendable {
         }
         if let reason { faults.check("/reason", reason, characters: 1...500, lines: true) }
         try faults.finish()
+    }
+}
+
+extension DomainError {
+    fileprivate static let onlySellerRefunds = DomainError(
+        .forbidden,
+        "forbidden",
+        "Only the seller's managers can refund this order. Ask one, or refund a card payment in the gateway's dashboard."
+    )
+
+    fileprivate static func earningsPaidOut(refundingTo target: Refund.Target) -> DomainError {
+        let detail =
+            "The helper has requested or received a payout, so their balance does not cover this refund. "
+            + "Ask them to cancel an open payout, or try again when they have earned more."
+        let forCard = " An admin of the site can also refund the payment in the gateway's dashboard."
+        return DomainError(.conflict, "insufficient-funds", target == .card ? detail + forCard : detail)
     }
 }

@@ -98,7 +98,7 @@ extension Orders {
         case .stop, .cancel, .noShow, .reassign: try await editor.end(with: step.kind.event, by: user)
         case .correct(let correction): try await editor.correct(correction, by: user)
         case .waive(let reason):
-            try await editor.settleWaiver(reason: reason)
+            try await editor.settleWaiver(reason: reason, by: user)
             try editor.take(.waived, by: user)
         }
     }

@@ -74,6 +74,7 @@ package struct Debts: Sendable {
                 reason: order.reason
             )
             try await settlement.post(in: txn)
+            try AssociateDebtSettled.schedule(after: settlement, in: txn)
             if order.kind == .writeOff {
                 let key = DebtKeys.writeOffs(of: account)
                 var writeOffs = try await txn.record(WriteOffs.self, at: key)?.record ?? WriteOffs()

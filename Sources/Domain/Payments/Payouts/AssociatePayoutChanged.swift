@@ -69,7 +69,7 @@ struct AssociatePayoutChanged: Job {
 }
 
 extension Notices {
-    static let ofEarnings = [earningsRequested, earningsPaid, earningsStopped]
+    static let ofEarnings = [earningsRequested, earningsPaid, earningsStopped, earningsDebtSettled]
 
     static let earningsRequested = Notice(
         232,

@@ -6,7 +6,7 @@ package import KVStore
 ///
 /// An associate's account has no floor, so each step reads the balance in its transaction.
 extension Payouts {
-    /// The number of an associate's open payouts that a chargeback can void. `approve` and `pay` refuse any others.
+    /// The number of an associate's open payouts that one reversal can void. `approve` and `pay` refuse any others.
     private static let maxVoided = 50
 
     /// Requests a payout of a user's earnings and holds the money.
@@ -105,9 +105,16 @@ extension Payouts {
     }
 
     /// Voids an associate's open payouts, newest first, until the others are covered.
-    package static func voidUncovered(ofAssociate user: UserID, _ currency: Currency, in txn: Transaction) async throws
-    {
-        var balance = try await txn.payableEarnings(of: user, currency)
+    ///
+    /// - Parameter refund: The amount that a refund is about to take in this transaction. Nil after a chargeback.
+    package static func voidUncovered(
+        ofAssociate user: UserID,
+        _ currency: Currency,
+        beforeRefundOf refund: Int64? = nil,
+        in txn: Transaction
+    ) async throws {
+        var balance = try await txn.payableEarnings(of: user, currency) - (refund ?? 0)
+        let reason = refund == nil ? "A chargeback has taken the money." : "A refund has lowered the balance."
         guard balance < 0 else { return }
         let open = try await txn.all(Payout.self, under: PayoutKeys.payouts(ofAssociate: user))
             .collect(limit: maxVoided) { $0.record.status.isOpen && $0.record.money.currency == currency }
@@ -115,7 +122,7 @@ extension Payouts {
             guard balance < 0 else { return }
             var payout = old
             balance += payout.money.amount
-            payout.void(because: "A chargeback has taken the money.")
+            payout.void(because: reason)
             try await store(payout, replacing: old, entries: [], in: txn)
             try AssociatePayoutChanged(payout).schedule(at: try await txn.now(), in: txn)
         }

@@ -16,7 +16,7 @@ extension RouteAccess.Part {
             "GET /v1/organizations/:id/invoices": .users(foreign: 404),
             "GET /v1/organizations/:id/order-tax": .users(foreign: 404), "GET /v1/dispatch/order-tax": .admins,
             "GET /v1/associates/me/payouts": .ownData, "POST /v1/associates/me/payouts": .users(foreign: 404),
-            "POST /v1/associates/me/repayments": .users(foreign: 404),
+            "POST /v1/associates/me/repayments": .users(foreign: 404), "GET /v1/associates/me/entries": .ownData,
             "GET /v1/dispatch/promo-codes": .admins, "POST /v1/dispatch/promo-codes": .admins,
             "POST /v1/dispatch/promo-codes/end": .admins,
         ],
