@@ -155,6 +155,8 @@ def pages(sample):
         ("dispatch-requests", manager, f"{desk}/board?list=requests"),
         ("dispatch-orders", manager, f"{desk}/board?list=recent"),
         ("dispatch-invoices", manager, f"{desk}/invoices"),
+        ("dispatch-tax", manager, f"{desk}/tax"),
+        ("dispatch-all-tax", hana, "/console/dispatch/tax"),
         ("dispatch-codes", hana, "/console/dispatch"),
         ("dispatch-all-services", hana, "/console/dispatch/services"),
         ("dispatch-unpaid", hana, f"/console/dispatch/orders?user={eve.username}"),
