@@ -319,7 +319,7 @@ let tests: [Target] = [
     .webTests("Tickets"),
     .webTests("Books", ["TestTier"], exclude: ["Donors/Exports"]),
     .webTests("Office"),
-    .webTests("Dispatch"),
+    .webTests("Dispatch", ["TestTier"]),
     .webTests("Console"),
     .webTests("Server", ["EtcdGateway", "GalaCertificates"]),
     .tests("API", in: "Tests/API/API", ["APITestSupport"], exclude: ["Responses/Scripts"]),

@@ -1,5 +1,7 @@
 import Domain
 
+@testable import APITestSupport
+
 /// The movements of money. Each does nothing if it has no subject.
 extension ModelCharity {
     mutating func receiveGift(_ dice: Dice) {
