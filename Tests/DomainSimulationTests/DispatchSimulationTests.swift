@@ -8,7 +8,9 @@ import Testing
 struct DispatchSimulationTests {
     private let runner = SeedRunner("dispatch", services: { DispatchWorkload(seed: $0) })
 
-    @Test func everyAuditPasses() { runner.run(seeds: 1...3, covering: ["orders"]) }
+    @Test func everyAuditPasses() {
+        runner.run(seeds: 1...20, atLeast: 3, covering: ["orders", "orders by hand", "orders for callers", "pauses"])
+    }
 
     @Test func isDeterministic() {
         let run = runner.expectDeterminism(4)

@@ -46,9 +46,10 @@ extension DispatchAudit {
         } else if let end = history.first(where: { $0.status == .unpaid || $0.status == .cancelled }) {
             // Cluster time can jump past `arriveBy` when all nodes restart.
             let since = end.at.duration(since: order.acceptedAt)
-            let isLate = since >= .seconds(rules.freeCancelSeconds) && since <= .seconds(30 * 60)
+            let isLate = since >= .seconds(rules.freeCancelSeconds)
             let isRequesters = end.actor == order.requester && (order.arrivedAt != nil || isLate)
-            if end.event == .noShow || isRequesters { gross = min(rules.cancelFee, limit) }
+            let isInTime = (order.arrivedAt ?? end.at).duration(since: order.acceptedAt) <= .seconds(30 * 60)
+            if end.event == .noShow || isRequesters, isInTime { gross = min(rules.cancelFee, limit) }
         }
         bill.tax = ((gross - bill.discount) * Int64(rules.taxBasisPoints) + 5_000) / 10_000
         bill.commission = gross * Int64(plan.commissionBasisPoints) / 10_000

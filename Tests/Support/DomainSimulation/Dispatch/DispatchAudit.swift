@@ -11,6 +11,7 @@ struct DispatchAudit {
 
     let plan: DispatchPlan
     let records: DispatchRecords
+    let sent: SentAssignments
 
     private static let successors: [Order.Status: [Order.Status]] = [
         .accepted: [.arrived, .cancelled, .unpaid], .arrived: [.started, .cancelled, .unpaid],
@@ -85,39 +86,51 @@ struct DispatchAudit {
         try require(open.count <= (request.status == .searching ? 1 : 0), "\(name) has \(open.count) open offers")
         try require(live.count == (request.status == .matched ? 1 : 0), "\(name) has \(live.count) live orders")
         try require(request.offers == offers.count, "\(name) counts \(request.offers) of \(offers.count) offers")
-        try require(orders.count == offers.count { $0.status == .accepted }, "\(name) has orders without acceptance")
+        let offered = orders.count { !records.isByHand($0) }
+        try require(offered == offers.count { $0.status == .accepted }, "\(name) has orders without acceptance")
         var (asked, gone) = ([UserID](), [request.requester])
         for offer in offers {
             try require(!(asked + gone).contains(offer.associate), "\(name) must not ask \(offer.associate) (again)")
-            try checkQualification(for: offer, of: request)
-            if offer.status != .expired { asked.append(offer.associate) }
+            try checkQualification(of: offer.associate, for: request)
+            try require(offer.distanceMeters <= request.terms.rules.searchMeters, "offer \(offer.id) is too far away")
+            // An offer by hand can withdraw an offer or begin a new search, which these records do not show.
+            if offer.status != .expired, sent.offers[request.id] == nil { asked.append(offer.associate) }
             guard offer.status == .accepted else { continue }
             (asked, gone) = ([], gone + [offer.associate])
             guard let order = orders.first(where: { $0.id == offer.order }), order.associate == offer.associate else {
                 throw Violation(reason: "offer \(offer.id) has no order")
             }
             try require(order.acceptedAt < offer.expiresAt, "offer \(offer.id) was accepted after it had expired")
-            var rules = request.terms.rules
-            rules.cancelFee = min(rules.cancelFee, request.estimate.gross)
-            let (own, agreed) = (order.terms, request.terms)
-            try require(
-                own.rules == rules && own.service == agreed.service && own.zone == agreed.zone
-                    && own.surcharge == agreed.surcharge && own.commissionBasisPoints == agreed.commissionBasisPoints,
-                "order \(order.id) does not have the terms of \(name)"
-            )
         }
+        for order in orders { try checkTerms(of: order, request) }
+        try checkBoard(request)
     }
 
-    private func checkQualification(for offer: DispatchOffer, of request: DispatchRequest) throws {
-        guard let helper = plan.helpers.first(where: { $0.user == offer.associate }), let place = request.details.place
-        else { throw Violation(reason: "offer \(offer.id) went to a stranger") }
+    private func checkTerms(of order: Order, _ request: DispatchRequest) throws {
+        let (own, agreed) = (order.terms, request.terms)
+        var rules = agreed.rules
+        // Assigning an unserved request removes its fee, which an earlier order still has.
+        if sent.offers[request.id] != nil, rules.cancelFee == 0, request.order != order.id {
+            rules.cancelFee = own.rules.cancelFee
+        }
+        rules.cancelFee = min(rules.cancelFee, request.estimate.gross)
+        try require(
+            own.rules == rules && own.service == agreed.service && own.zone == agreed.zone
+                && own.surcharge == agreed.surcharge && own.commissionBasisPoints == agreed.commissionBasisPoints,
+            "order \(order.id) does not have the terms of request \(request.id)"
+        )
+    }
+
+    func checkQualification(of user: UserID, for request: DispatchRequest) throws {
+        let name = "request \(request.id)"
+        guard let helper = plan.helpers.first(where: { $0.user == user }), let place = request.details.place
+        else { throw Violation(reason: "\(name) went to a stranger") }
         let zone = place.distanceMeters(to: plan.center) <= 600 ? "inner" : "outer"
-        try require(request.terms.zone == zone, "request \(request.id) is in the wrong zone")
+        try require(request.terms.zone == zone, "\(name) is in the wrong zone")
         try require(
             request.details.skills.allSatisfy(helper.skills.contains) && helper.zones?.contains(zone) != false,
-            "offer \(offer.id) went to an associate without its skills or its zone"
+            "\(name) went to \(user), who lacks its skills or its zone"
         )
-        try require(offer.distanceMeters <= request.terms.rules.searchMeters, "offer \(offer.id) is too far away")
     }
 
     // MARK: Orders

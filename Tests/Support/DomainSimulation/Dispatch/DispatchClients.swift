@@ -22,7 +22,9 @@ struct DispatchAssociateClient: Sendable {
             try await $0.registry[Associates.self].status(of: user)
         }
         guard let status else { return }
-        if let offer = status.offer {
+        if let assignment = client.pick(status.assignments), world.oneIn(assignment.isAccepted ? 20 : 2) {
+            try await answer(assignment)
+        } else if let offer = status.offer {
             try await answer(offer, name)
         } else if let order = status.order?.order {
             try await advance(order, name)
@@ -48,6 +50,27 @@ struct DispatchAssociateClient: Sendable {
             guard let accepted else { continue }
             world.expect("accepting offer \(offer.id)") { $0.offer(offer.id)?.order?.rawValue == accepted }
         }
+    }
+
+    /// Accepts or declines an offer by hand, or withdraws from one.
+    private func answer(_ assignment: AssignmentView) async throws {
+        let id = assignment.request
+        if assignment.isAccepted || world.oneIn(4) {
+            let done: Void? = try await client.attempt("declining request \(id)") {
+                try await $0.registry[Assignments.self].decline(id, by: user)
+            }
+            if done != nil { cluster.count("offers by hand declined") }
+            return
+        }
+        world.willAccept(id, as: user)
+        let accepted = try await client.attempt("accepting request \(id)") { node in
+            // The manager may have taken it back.
+            try await DispatchWorld.refusing("not-found") {
+                try await node.registry[Assignments.self].accept(id, by: user)
+            }
+        }
+        guard let order = accepted?.order else { return }
+        world.expect("accepting request \(id)") { [user] in $0.order(order)?.associate == user }
     }
 
     private func advance(_ order: Order, _ name: String) async throws {
@@ -108,7 +131,7 @@ struct DispatchRequesterClient: Sendable {
         details.minutes = cluster.draw(10)
         if world.oneIn(4) { details.skills = ["sign"] }
         if world.oneIn(2) { details.promoCode = world.plan.providers[index].promo.code }
-        if world.oneIn(8) { details.startsAt = try await world.now()?.advanced(by: .seconds(30 * 60 + 1)) }
+        if world.oneIn(8) { details.startsAt = try await world.startOfBooking() }
         guard let id = try await world.request(details, service: world.services[index], by: user, name) else { return }
         try await cluster.sleep(.milliseconds(Int64(cluster.draw(900))))
         if world.oneIn(4) { try await world.cancel(id, by: user, name) }

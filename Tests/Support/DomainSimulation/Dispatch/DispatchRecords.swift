@@ -5,6 +5,7 @@ internal import KVStore
 /// The stored state of dispatch in one snapshot. It comes from a scan, so no list or index can hide a record.
 struct DispatchRecords: Sendable {
     var now: Instant
+    var services: [Stored<DispatchService>] = []
     var associates: [Associate] = []
     var requests: [DispatchRequest] = []
     /// An offer's version is the commit that ended it, unless it is open.
@@ -39,6 +40,7 @@ struct DispatchRecords: Sendable {
         func record<R: Record>() throws -> R { try stored().record }
         var key = try KeyReader(item.key)
         switch key.table {
+        case Table(0xD4): services.append(try stored())
         case Table(0xD7): associates.append(try record())
         case Table(0xD9): requests.append(try record())
         case Table(0xDA): offers.append(try stored())
@@ -59,6 +61,9 @@ struct DispatchRecords: Sendable {
     func offer(_ id: DispatchOfferID) -> DispatchOffer? { offers.first { $0.record.id == id }?.record }
     func order(_ id: OrderID) -> Order? { orders.first { $0.id == id } }
     func history(of id: OrderID) -> [OrderHistoryEntry] { histories[id.rawValue] ?? [] }
+
+    /// Whether an order comes from a manager's assignment.
+    func isByHand(_ order: Order) -> Bool { !offers.contains { $0.record.order == order.id } }
 
     /// An associate's offers, or a request's, in the order in which they ended.
     func offers(where isWanted: (DispatchOffer) -> Bool) -> [DispatchOffer] {

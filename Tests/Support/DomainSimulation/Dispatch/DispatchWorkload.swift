@@ -59,6 +59,7 @@ package final class DispatchWorkload: ServiceWorkload {
         }
         for (provider, service) in zip(plan.providers, world.services) {
             actors.append((900, DispatchManagerClient(provider: provider, service: service, world: world).act))
+            actors.append((900, DispatchBoardClient(provider: provider, service: service, world: world).act))
         }
         let end = cluster.elapsed + plan.minimumTime
         try await client.run(actors) { cluster.isFaultPhase || cluster.elapsed < end }
@@ -151,7 +152,7 @@ package final class DispatchWorkload: ServiceWorkload {
             callbacks.finish()
             for _ in 0..<3 { try await callbacks.deliverCallbacks() }
             if let records = try await world.audit() {
-                guard let reason = DispatchAudit(plan: plan, records: records).unfinished(world.sandbox) else {
+                guard let reason = world.audit(of: records).unfinished(world.sandbox) else {
                     count(records, cluster)
                     return true
                 }
@@ -181,17 +182,31 @@ package final class DispatchWorkload: ServiceWorkload {
 
     /// Ends the orders whose timers are minutes or hours away. Unpaid ones stay, so that their timers release them.
     private func endWork(_ records: DispatchRecords, _ world: DispatchWorld, _ name: String) async throws {
-        for request in records.requests where [.scheduled, .searching].contains(request.status) && !plan.awaitsSearches
-        {
-            try await world.cancel(request.id, by: request.requester, "\(name)-\(request.id)")
+        for request in records.requests where request.isOpen && !isAwaited(request, at: records.now) {
+            try await world.cancel(
+                request.id,
+                by: request.details.enteredBy ?? request.requester,
+                "\(name)-\(request.id)"
+            )
         }
         for order in records.orders where order.endedAt == nil {
             if order.status == .started {
                 try await world.take(.stop, on: order, by: order.associate, "\(name)-\(order.id)")
             } else {
-                try await world.cancel(order.request, by: order.requester, "\(name)-\(order.id)")
+                try await world.cancel(
+                    order.request,
+                    by: order.details.enteredBy ?? order.requester,
+                    "\(name)-\(order.id)"
+                )
             }
         }
+    }
+
+    /// Returns whether an open request is left to its timer. An accepted assignment that is due must become an order. A
+    /// booking would search for half an hour, and an offer by hand would wait for ten minutes.
+    private func isAwaited(_ request: DispatchRequest, at now: Instant) -> Bool {
+        guard let assignment = request.assignment else { return plan.awaitsSearches && request.details.startsAt == nil }
+        return assignment.isAccepted && request.neededAt <= now.advanced(by: .seconds(30 * 60 + 5))
     }
 
     private func probe(_ world: DispatchWorld, _ service: DispatchServiceID) async throws {
@@ -211,6 +226,10 @@ package final class DispatchWorkload: ServiceWorkload {
 
     private func count(_ records: DispatchRecords, _ cluster: SimulatedCluster<PaymentNode>) {
         cluster.count("orders", by: records.orders.count)
+        let byHand = records.orders.filter(records.isByHand)
+        cluster.count("orders by hand", by: byHand.count)
+        cluster.count("bookings served by hand", by: byHand.count { $0.details.startsAt != nil })
+        cluster.count("orders for callers", by: records.orders.count(where: \.details.isForCaller))
         cluster.count("invoices and credit notes", by: records.invoices.count)
         cluster.count("offers expired", by: records.offers.count { $0.record.status == .expired })
         cluster.count("requests without an associate", by: records.requests.count { $0.status == .noAssociate })

@@ -15,6 +15,7 @@ final class DispatchWorld: Sendable {
     /// One for each of the plan's providers.
     let services: [DispatchServiceID]
     private let journal = NIOLockedValueBox<[Acknowledgment]>([])
+    private let assignments = NIOLockedValueBox(SentAssignments())
 
     init(_ plan: DispatchPlan, _ client: CardMoneyClient, _ sandbox: SandboxWorld, services: [DispatchServiceID]) {
         self.plan = plan
@@ -31,6 +32,18 @@ final class DispatchWorld: Sendable {
         journal.withLockedValue { $0.append((name, holds)) }
     }
 
+    func willAssign(_ id: DispatchRequestID, to user: UserID) {
+        assignments.withLockedValue { _ = $0.offers[id, default: []].insert(user) }
+    }
+
+    func willAccept(_ id: DispatchRequestID, as user: UserID) {
+        assignments.withLockedValue { _ = $0.acceptances[id, default: []].insert(user) }
+    }
+
+    func audit(of records: DispatchRecords) -> DispatchAudit {
+        DispatchAudit(plan: plan, records: records, sent: assignments.withLockedValue { $0 })
+    }
+
     /// Reads all records in one snapshot and audits them. Returns nil if no node responded.
     func audit() async throws -> DispatchRecords? {
         let acknowledged = journal.withLockedValue { $0 }
@@ -40,7 +53,7 @@ final class DispatchWorld: Sendable {
         cluster.count("audits")
         if let lost = acknowledged.first(where: { !$0.holds(records) }) {
             cluster.fail("\(lost.name) was acknowledged, and is not in the store")
-        } else if let violation = DispatchAudit(plan: plan, records: records).violation() {
+        } else if let violation = audit(of: records).violation() {
             cluster.fail(violation)
         }
         return records
@@ -51,6 +64,12 @@ final class DispatchWorld: Sendable {
     /// Returns the cluster's time, or nil if no node responded.
     func now() async throws -> Instant? {
         try await client.attempt("the time") { try await $0.database.snapshot().timestamp.instant }
+    }
+
+    /// Returns a start whose search begins within seconds or, less often, after the run.
+    func startOfBooking() async throws -> Instant? {
+        let delay = oneIn(5) ? 2 * 86_400 : 1 + cluster.draw(3)
+        return try await now()?.advanced(by: .seconds(30 * 60 + delay))
     }
 
     @discardableResult
@@ -185,10 +204,7 @@ final class DispatchWorld: Sendable {
     }
 
     /// Treats one validation error as an ordinary refusal. Any other fails the run.
-    static func refusing(
-        _ code: String,
-        _ request: () async throws -> IdempotentResult
-    ) async throws -> IdempotentResult {
+    static func refusing<Value>(_ code: String, _ request: () async throws -> Value) async throws -> Value {
         do { return try await request() } catch let error as DomainError where error.code == code {
             throw DomainError(.conflict, code, error.detail)
         }
