@@ -52,6 +52,8 @@ extension RawConnection.Conversation {
                 try await connection.receive(containing: "Rechnung")
                 try await api.request(service)
                 try await connection.receive(containing: "Sie haben ein neues Angebot")
+                try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan)
+                try await connection.receive(containing: "Auftrag hat begonnen")
                 try await api.post(order + "/refunds", as: api.mia, "{}")
                 try await connection.receive(containing: "event: go")
             }

@@ -35,7 +35,7 @@ extension OrderPages {
     private func reading(_ call: PageCall) async throws -> RecordWatch.Reading {
         let view = try await find(call)
         let documents = try await documents(of: view.order, for: call.actor())
-        let offer = Self.awaitsOffers(view) ? try await offerNote(for: view.order.associate) : nil
+        let offer = Self.awaitsOffers(view) ? try await workNote(for: view.order.associate) : nil
         // The gateway's answer to a refund changes the refund's record, and not the order's.
         return RecordWatch.Reading(state: Self.state(of: view), needsPolling: documents?.hasPendingRefund == true) {
             var fragments = OrderWhereabouts(view, platform.positions)?.fragments ?? []
@@ -45,9 +45,12 @@ extension OrderPages {
         }
     }
 
-    private func offerNote(for associate: UserID) async throws -> String {
+    private func workNote(for associate: UserID) async throws -> String {
         let status = try await platform.associates.status(of: associate)
-        let hasOffer = status.offer != nil || status.assignments.contains { $0.answerBy != nil }
-        return hasOffer ? PageTemplates.render("associate-offer-note", NoView()) : ""
+        // An accepted booking becomes an order by a timer.
+        if let next = status.order {
+            return PageTemplates.render("associate-order-note", DispatchRow(next, now: now))
+        }
+        return status.awaitsAnswer ? PageTemplates.render("associate-offer-note", NoView()) : ""
     }
 }
