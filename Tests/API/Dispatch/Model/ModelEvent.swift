@@ -6,7 +6,7 @@ enum ModelEvent: CaseIterable {
     // Work
     case accepted, arrived, started, givenBack, reassigned, cancelled, bookingCancelled, cancelledWithFee, noShow
     // Bills
-    case billed, corrected, discount, freeVisit, waiver, reminded, closed
+    case billed, corrected, discount, freeVisit, waiver, reminded, callerOverdue, closed
     case walletPayment, cardPayment, lateCardPayment, cardDeclined
     case cashOffered, cashDenied, cashRejected, denialWithdrawn, cashGuaranteed, cashDecidedByCharity
     // Reversals
@@ -42,6 +42,7 @@ enum ModelEvent: CaseIterable {
         case .cancelledWithFee: [.associate: "order-cancelled"]
         case .billed: [.requester: "order-bill", .associate: "order-bill"]
         case .reminded: [.requester: "order-reminder"]
+        case .callerOverdue: [.managers: "order-reminder"]
         case .closed: [.requester: "order-closed", .associate: "order-closed"]
         case .cardDeclined: [.requester: "payment-declined"]
         case .cashOffered: [.associate: "order-cash"]

@@ -126,7 +126,7 @@ final class ModelRun {
     func pass(days: Int) async throws {
         for order in site.orders where order.status == .unpaid && !order.isReminded {
             (order.isOverdue, order.isReminded) = (true, true)
-            site.announce(.reminded, order.request, amount: order.bill?.total)
+            site.announce(order.requester == nil ? .callerOverdue : .reminded, order.request, amount: order.bill?.total)
         }
         try await settle(seconds: days * 86_400)
     }
