@@ -53,6 +53,7 @@ struct ServicePages: DispatchPageGroup {
         /// The version being edited, so that concurrent changes are not silently overwritten.
         let version: String?
         let commission: String
+        let ownsSite: Bool
         let editor: ServiceForm.View
     }
 
@@ -61,13 +62,15 @@ struct ServicePages: DispatchPageGroup {
     }
 
     @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
-        try await database.snapshot().requireMayCreateServices(DispatchDesk(.services, call, platform).organization)
+        let desk = try await DispatchDesk(.services, call, platform)
+        try await database.snapshot().requireMayCreateServices(desk.organization)
         var form = call.form
         ServiceForm.suggest(nil, in: &form)
         let view = Editor(
             heading: "New service",
             version: nil,
             commission: commission,
+            ownsSite: try await database.snapshot().siteCharity() == desk.organization,
             editor: .init(form, zones: 0)
         )
         return .page("dispatch-service", view, title: view.heading, form: form)
@@ -99,6 +102,7 @@ struct ServicePages: DispatchPageGroup {
             heading: details.name,
             version: form.text("version") ?? "\(stored.version.rawValue)",
             commission: commission,
+            ownsSite: try await database.snapshot().siteCharity() == desk.organization,
             editor: .init(form, zones: details.zones.count)
         )
         return .page("dispatch-service", view, title: "Edit " + details.name, form: form)
