@@ -158,6 +158,8 @@ class Visitor:
             element.press("Enter")
         else:
             element.click()
+        # A script sends this form, so the click does not wait for its response.
+        self.page.locator("form[aria-busy]").wait_for(state="detached")
         self.page.wait_for_load_state()
         self.expect_no_errors()
 

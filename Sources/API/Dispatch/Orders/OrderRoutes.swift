@@ -76,7 +76,7 @@ struct OrderRoutes: RouteGroup {
     }
 
     private var stepRoutes: [Route] {
-        let tries = "After five wrong codes, one try a minute is allowed."
+        let tries = "On a caller's order, also for managers. After five wrong codes, one try a minute is allowed."
         return [
             route(
                 .arrive,
@@ -88,7 +88,7 @@ struct OrderRoutes: RouteGroup {
             {
                 .start(code: $0.required("code", OrderSchemas.code, "The four digits that the requester sees."))
             },
-            route(.stop, "Ends the work and bills it.", "For either party, and for managers."),
+            stopRoute,
             route(
                 .cancel,
                 "Gives an order back before the work starts.",
@@ -97,7 +97,8 @@ struct OrderRoutes: RouteGroup {
             route(
                 .noShow,
                 "Reports that nobody came, and bills the cancellation fee.",
-                "For an associate who is at the place, `noShowSeconds` after both the arrival and `startsAt`.",
+                "For an associate who is at the place, `noShowSeconds` after both the arrival and `startsAt`. "
+                    + "After an arrival later than `arriveBy`, it cancels the order and its request without a fee.",
                 problems: [.tooEarly, .tooFar]
             ),
             route(.waive, "Closes an unpaid order without payment or invoice.", "For managers and admins.") {
@@ -123,6 +124,29 @@ struct OrderRoutes: RouteGroup {
                 return .correct(correction)
             },
         ]
+    }
+
+    private var stopRoute: Route {
+        Route(
+            .orderStep(.stop),
+            "Ends the work and bills it.",
+            details: """
+                For either party, and for managers. `at` can only lower the bill, and does so until it is paid, even \
+                if the work was stopped meanwhile. A requester's `at` is ignored.
+                """,
+            for: .users(foreign: 404),
+            key: .optional,
+            isBodyOptional: true,
+            body: Self.stopTime,
+            reply: .recorded(OrderSchemas.order, statuses: [200]),
+            problems: [.illegalTransition]
+        ) { call in
+            try await take(.stop, tappedAt: call.body, call)
+        }
+    }
+
+    @Sendable private static func stopTime(_ body: inout Body) -> Instant? {
+        body.alternative("at", .time, "When the work ended, on a clock set by the Date header.")
     }
 
     private func route(_ step: OrderStep, _ summary: String, _ details: String, problems: [ProblemKind] = []) -> Route {
@@ -161,11 +185,16 @@ struct OrderRoutes: RouteGroup {
         }
     }
 
-    private func take(_ step: OrderStep, _ call: Call<some Sendable>) async throws -> IdempotentResult {
+    private func take(
+        _ step: OrderStep,
+        tappedAt: Instant? = nil,
+        _ call: Call<some Sendable>
+    ) async throws -> IdempotentResult {
         try await orders.take(
             step,
             on: call.id("order"),
             by: call.actor(),
+            tappedAt: tappedAt,
             once: call.key,
             answer: OrderSchemas.changed
         )

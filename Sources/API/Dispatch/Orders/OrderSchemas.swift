@@ -64,6 +64,7 @@ package enum OrderSchemas {
         .time("arrivedAt", .orNull) { $0.arrivedAt },
         .time("startedAt", .orNull) { $0.startedAt },
         .time("endedAt", .orNull) { $0.endedAt },
+        .time("stoppedAt", .orAbsent, "The `at` of a stop that lowered the bill.") { $0.stoppedAt },
         .time("releasedAt", .orNull, "From then on, the associate is free for other work.") { $0.releasedAt },
         .time("closedAt", .orNull) { $0.closedAt },
     ]
@@ -89,7 +90,7 @@ package enum OrderSchemas {
         .integer("cancelFee", "The service's, but at most the estimate. Before tax.") {
             $0.order.terms.rules.cancelFee
         },
-        .text("code", .orAbsent, "Four digits, only for the requester.") { $0.code },
+        .text("code", .orAbsent, "Four digits, for the requester. For managers if they act for a caller.") { $0.code },
         .member("nextAction", PaymentSchemas.nextAction, .orAbsent, "Only in the response to a card payment.") {
             $0.order.billing.payment?.nextAction
         },
@@ -105,6 +106,7 @@ package enum OrderSchemas {
         .member("skills", ResponseSchema<[String]>.list(of: .text)) { $0.skills },
         .id("eventId", .orNull) { $0.event },
         .text("recipient", .orNull) { $0.recipient },
+        .text("contactPhone", .orNull, "Null from `endedAt` on.") { $0.contactPhone },
         .text("note", .orNull) { $0.note },
         .text("promoCode", .orNull) { $0.promoCode },
     ]
@@ -135,7 +137,9 @@ package enum OrderSchemas {
             .id("userId") { $0.position.user },
             .latitude { $0.position.point },
             .longitude { $0.position.point },
-            .integer("accuracyMeters") { Int64($0.position.accuracyMeters) },
+            .integer("accuracyMeters", "\(UserPosition.typedAccuracyMeters) for a typed position.") {
+                Int64($0.position.accuracyMeters)
+            },
             .integer("ageSeconds") { Int64($0.ageSeconds) },
             .integer("arrivalMinutes", "From there to the order's place, at 20 km/h.") { Int64($0.arrivalMinutes) },
         ]

@@ -84,7 +84,12 @@ extension Form {
     }
 
     /// The form's input as the fingerprint of an idempotency key.
-    var fingerprint: JSONInput { .object(hidden.map { .init(name: $0.name, value: .string($0.value)) }) }
+    var fingerprint: JSONInput {
+        .object(hidden.filter { $0.name != Self.waitedSeconds }.map { .init(name: $0.name, value: .string($0.value)) })
+    }
+
+    /// The field in which `steps.js` sends the time since the tap. It differs among the copies of one submission.
+    static let waitedSeconds = "waitedSeconds"
 }
 
 extension PageCall {

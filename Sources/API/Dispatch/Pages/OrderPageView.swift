@@ -16,6 +16,16 @@ struct OrderPageView: Sendable {
         let isArrival: Bool
         let field: LabelledField
         let noShowAt: Moment?
+        let arrivedInTime: Bool
+    }
+
+    /// The step that a manager can take on a caller's order.
+    struct CallerStep: Sendable {
+        let step: String
+        let label: String
+
+        static let arrive = CallerStep(step: "arrive", label: "The helper has arrived")
+        static let start = CallerStep(step: "start", label: "Start the work")
     }
 
     struct PaymentForm: Sendable {
@@ -83,7 +93,11 @@ struct OrderPageView: Sendable {
     var directions: Directions?
     var sharing: LocationSharing?
     var codeForm: CodeForm?
+    var isForCaller = false
+    var callerStep: CallerStep?
     var canStop = false
+    /// Whether the reader's stop counts from its receipt, and not from the tap.
+    var stopsOnReceipt = false
     /// The URL at which a requester or a manager cancels the request.
     var cancellation: String?
     var search: String?
@@ -127,6 +141,9 @@ struct OrderPageView: Sendable {
             )
         }
         canStop = order.status == .started
+        stopsOnReceipt = canStop && view.role == .requester
+        isForCaller = order.details.isForCaller
+        if view.role == .manager, code != nil { callerStep = order.status == .accepted ? .arrive : .start }
         if searchesAgain, view.role != .associate { search = order.request.page }
         if isBeforeWork && view.role == .requester || isEstimate && view.role == .manager {
             cancellation = order.request.page + "/cancel"
@@ -151,7 +168,8 @@ struct OrderPageView: Sendable {
         codeForm = CodeForm(
             isArrival: isArrival,
             field: LabelledField("code", tr("Code"), hint: hint, mode: "numeric", in: form),
-            noShowAt: order.noShowAt.map { Moment($0, now: now) }
+            noShowAt: order.noShowAt.map { Moment($0, now: now) },
+            arrivedInTime: order.arrivedInTime
         )
         guard isArrival, let place = order.details.place?.description.replacing(" ", with: "") else { return }
         directions = Directions(
@@ -248,7 +266,7 @@ struct OrderPageView: Sendable {
         facts.add(tr("Arrived"), at: order.arrivedAt, now: now)
         facts.add(tr("Started"), at: order.startedAt, now: now)
         if order.status == .started { facts.add(tr("Latest end time"), at: order.stopAt, now: now) }
-        facts.add(tr("Ended"), at: order.endedAt, now: now)
+        facts.add(tr("Ended"), at: order.stoppedAt ?? order.endedAt, now: now)
         facts.add(tr("Why the bill was lowered"), order.billing.correctionReason)
         facts.add(tr("Order"), "\(order.id)")
         return facts

@@ -20,7 +20,7 @@ extension OrderPages {
                 return .redirect(order.id.page)
             case let name:
                 guard let kind = OrderStep.Kind(rawValue: name) else {
-                    throw FormRejection(form: call.form.withNotice("Please choose an action"))
+                    throw FormRejection(form: call.form.withNotice(tr("Please choose an action")))
                 }
                 return try await take(kind, order, call)
             }
@@ -32,41 +32,48 @@ extension OrderPages {
     /// Returns the form with a refusal in the reader's terms, or nil if the error's own text will do.
     static func rejection(_ error: any Error, _ order: Order, _ form: Form) -> FormRejection? {
         if let error = error as? TooManyOrderCodes {
-            let advice = "Too many wrong codes. Please try again in \(error.retryAfterSeconds) seconds."
-            return form.rejecting("code", "Code", advice, status: 429)
+            let advice = tr("Too many wrong codes. Please try again in \(error.retryAfterSeconds) seconds.")
+            return form.rejecting("code", tr("Code"), advice, status: 429)
         }
         guard let error = error as? DomainError else { return nil }
+        let meters = OrderLimits.arrivalMeters
+        let refundable = MoneyText.exact(Money(order.billing.refundable, order.bill.currency))
         return switch error.code {
         case "illegal-transition":
-            form.rejecting("The order has changed, so nothing was done. Its current status is below")
-        case "already-paid": form.rejecting("The order is already settled, so nothing was paid twice")
-        case "payment-in-progress": form.rejecting("Another payment for this order is in progress, so nothing was done")
-        case "insufficient-funds": form.rejecting("Your wallet balance is too low")
-        case "already-rated": form.rejecting("You have already rated this order")
-        case "too-early": form.rejecting("Please wait a little longer before you report that nobody is there")
+            form.rejecting(tr("The order has changed, so nothing was done. Its current status is below"))
+        case "already-paid": form.rejecting(tr("The order is already settled, so nothing was paid twice"))
+        case "payment-in-progress":
+            form.rejecting(tr("Another payment for this order is in progress, so nothing was done"))
+        case "insufficient-funds" where form.text("step") != "refund":
+            form.rejecting(tr("Your wallet balance is too low"))
+        case "already-rated": form.rejecting(tr("You have already rated this order"))
+        case "too-early": form.rejecting(tr("Please wait a little longer before you report that nobody is there"))
         case "wrong-code":
             form.rejecting(
                 "code",
-                "Code",
-                "This code is incorrect. It has four digits, and is on the requester’s page."
+                tr("Code"),
+                tr("This code is incorrect. It has four digits, and is on the requester’s page.")
             )
         case "associate-unavailable":
             form.rejecting("This helper is busy, too far away or not qualified, so nothing was changed")
         case "too-far" where form.text("step") == "no-show":
-            form.rejecting("We do not see you at the location. Share an accurate position there, or cancel the order")
+            form.rejecting(
+                tr("We do not see you at the location. Share an accurate position there, or cancel the order")
+            )
         case "too-far":
             form.rejecting(
                 "code",
-                "Code",
-                "We do not see you within \(OrderLimits.arrivalMeters) m of the location. "
-                    + "If you are there, enter the requester’s code.",
+                tr("Code"),
+                tr(
+                    "We do not see you within \(meters) m of the location. If you are there, enter the requester’s code."
+                ),
                 status: 409
             )
         case "refund-too-large":
             form.rejecting(
                 "amount",
                 "Amount",
-                "At most \(MoneyText.exact(Money(order.billing.refundable, order.bill.currency))) can be refunded.",
+                "At most \(refundable) can be refunded.",
                 status: 409
             )
         default: nil
@@ -77,8 +84,8 @@ extension OrderPages {
         let actor = try call.actor()
         let step = try call.read { form -> OrderStep in
             switch kind {
-            case .arrive: .arrive(code: form.optional("code", "Code", OrderSchemas.code))
-            case .start: .start(code: form.required("code", "Code", OrderSchemas.code))
+            case .arrive: .arrive(code: form.optional("code", tr("Code"), OrderSchemas.code))
+            case .start: .start(code: form.required("code", tr("Code"), OrderSchemas.code))
             case .stop: .stop
             case .cancel: .cancel
             case .noShow: .noShow
@@ -87,8 +94,17 @@ extension OrderPages {
             case .correct: .correct(Self.correction(of: order, in: &form))
             }
         }
+        let waited = call.form.text(Form.waitedSeconds).flatMap { UInt32($0) } ?? 0
+        let tappedAt = waited > 0 ? now.advanced(by: .zero - .seconds(waited)) : nil
         return try await call.submit(Endpoint.orderStep(kind).with(order.id)) { key in
-            try await platform.orders.take(step, on: order.id, by: actor, once: key, answer: OrderSchemas.changed)
+            try await platform.orders.take(
+                step,
+                on: order.id,
+                by: actor,
+                tappedAt: tappedAt,
+                once: key,
+                answer: OrderSchemas.changed
+            )
         } then: { _ in
             kind == .cancel ? AssociatePages.path : order.id.page
         }
@@ -98,8 +114,8 @@ extension OrderPages {
         let actor = try call.actor()
         let (rating, comment) = try call.read { form in
             (
-                Int(form.required("rating", "Rating", OrderSchemas.rating)),
-                form.optional("comment", "Comment", PastedTextRule(OrderLimits.commentCharacters))
+                Int(form.required("rating", tr("Rating"), OrderSchemas.rating)),
+                form.optional("comment", tr("Comment"), PastedTextRule(OrderLimits.commentCharacters))
             )
         }
         return try await call.submit(Endpoint.orderFeedback.with(order.id)) { key in

@@ -6,6 +6,8 @@ internal import DomainPositions
 /// Where the parties of an ongoing order are, for the templates `order-whereabouts` and `order-map`.
 struct OrderWhereabouts: Sendable {
     let summary: String
+    /// Why the helper's position proves nothing.
+    let caveat: String?
     let age: String?
     let other: String?
     let map: OrderMap
@@ -14,37 +16,44 @@ struct OrderWhereabouts: Sendable {
     init?(_ view: OrderView, _ positions: Positions) {
         let order = view.order
         guard view.role != .manager, order.endedAt == nil, let place = order.details.place else { return nil }
-        let helper = NamedUser.acting(order.associate).disclose(positions.position(of:))
-        let requester = NamedUser.acting(order.requester).disclose(positions.position(of:))
+        let helper = order.sharedPosition(of: order.associate, positions)
+        let requester = order.sharedPosition(of: order.requester, positions)
+        let located = helper.flatMap { Presence($0, at: place) == .unconfirmed ? nil : $0 }
         let isHelper = view.role == .associate
         map = OrderMap(
             place,
-            helper: helper.map { (isHelper ? "You" : view.associate.name, $0.point) },
-            requester: requester.map { (isHelper ? view.requester.name : "You", $0.point) }
+            helper: located.map { (isHelper ? tr("You") : view.associate.name, $0.point) },
+            requester: requester.map { (isHelper ? view.requester.name : tr("You"), $0.point) }
         )
-        other =
-            isHelper
-            ? requester.map { "\(view.requester.name) is \(OrderMap.offset(of: $0.point, from: place))." } : nil
-        guard let helper else {
-            summary =
-                isHelper
-                ? "We do not know where you are." : "We do not know where \(view.associate.name) is at the moment."
-            age = nil
-            return
-        }
-        let meters = helper.point.distanceMeters(to: place)
-        let minutes = "About \(DispatchText.duration(minutes: TrackedPosition.minutes(toTravel: meters))) away"
-        summary =
-            if meters < 25 {
-                isHelper ? "You are at the location." : "\(view.associate.name) is at the location."
-            } else if isHelper {
-                "\(minutes): \(DispatchText.distance(meters)) to the \(OrderMap.direction(from: helper.point, to: place))."
-            } else {
-                "\(minutes): \(OrderMap.offset(of: helper.point, from: place))."
-            }
+        let offset = requester.map { OrderMap.offset(of: $0.point, from: place) }
+        other = isHelper ? offset.map { tr("\(view.requester.name) is \($0).") } : nil
+        summary = Self.summary(of: located?.point, from: place, view)
+        caveat = helper.flatMap(Self.caveat)
         // In steps of ten seconds, so that a phone that reports every five does not change the page each time.
-        let seconds = helper.ageSeconds(at: positions.now) / 10 * 10
-        age = seconds == 0 ? "Position from just now" : "Position from \(seconds) seconds ago"
+        let seconds = helper.map { $0.ageSeconds(at: positions.now) / 10 * 10 }
+        age = seconds.map { $0 == 0 ? tr("Position from just now") : tr("Position from \($0) seconds ago") }
+    }
+
+    private static func summary(of helper: GeoPoint?, from place: GeoPoint, _ view: OrderView) -> String {
+        let (isHelper, name) = (view.role == .associate, view.associate.name)
+        guard let helper else {
+            return isHelper ? tr("We do not know where you are.") : tr("We do not know where \(name) is at the moment.")
+        }
+        let meters = helper.distanceMeters(to: place)
+        if meters < 25 { return isHelper ? tr("You are at the location.") : tr("\(name) is at the location.") }
+        let duration = DispatchText.duration(minutes: TrackedPosition.minutes(toTravel: meters))
+        let way =
+            isHelper
+            ? "\(DispatchText.distance(meters)) \(OrderMap.direction(from: helper, to: place))"
+            : OrderMap.offset(of: helper, from: place)
+        return tr("About \(duration) away: \(way).")
+    }
+
+    private static func caveat(of position: UserPosition) -> String? {
+        if position.isAccurate { return nil }
+        if position.isTyped { return tr("The position was typed, not measured.") }
+        let accuracy = DispatchText.distance(Double(position.accuracyMeters))
+        return tr("The position is only accurate to \(accuracy).")
     }
 
     var fragments: [(name: String, markup: String)] {

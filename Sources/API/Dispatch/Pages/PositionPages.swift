@@ -2,6 +2,7 @@ internal import APIFrame
 internal import APIKit
 internal import APIPlatform
 internal import APIPositions
+internal import DomainDispatch
 internal import DomainPositions
 internal import HTTPTypes
 internal import Hummingbird
@@ -29,8 +30,12 @@ struct PositionPages: DispatchPageGroup {
             }
             let accuracy = form.number("accuracyMeters", "Accuracy", 0...Int64(PositionLimits.maxAccuracyMeters))
             let at = form.optional("at", "Time", .time) ?? positions.now
-            return form.place("place", "Position").map {
-                PositionReport(point: $0, accuracyMeters: Int(accuracy ?? 0), at: at)
+            return form.place("place", tr("Position")).map {
+                PositionReport(
+                    point: $0,
+                    accuracyMeters: accuracy.map { Int($0) } ?? UserPosition.typedAccuracyMeters,
+                    at: at
+                )
             }
         }
         if let report { try PositionRoutes.report(report, of: call.user(), to: positions) }
@@ -41,8 +46,8 @@ struct PositionPages: DispatchPageGroup {
         do { try report(call, to: positions) } catch let problem as Problem where problem.status == .tooManyRequests {
             throw call.form.rejecting(
                 "place",
-                "Position",
-                "Your position was just updated. Please try again.",
+                tr("Position"),
+                tr("Your position was just updated. Please try again."),
                 status: 429
             )
         }
@@ -58,7 +63,7 @@ struct LocationSharing: Sendable {
     static let optional = LocationSharing(isRequired: false, typed: nil)
 
     static func required(_ form: Form) -> LocationSharing {
-        let hint = "Coordinates, or a link from a map. Without JavaScript it is valid for two minutes."
-        return LocationSharing(isRequired: true, typed: LabelledField("place", "Position", hint: hint, in: form))
+        let hint = tr("Coordinates, or a link from a map. Without JavaScript it is valid for two minutes.")
+        return LocationSharing(isRequired: true, typed: LabelledField("place", tr("Position"), hint: hint, in: form))
     }
 }

@@ -122,7 +122,8 @@ extension Order {
     package func chargesCancellation(at now: Instant) -> Bool {
         guard terms.rules.cancelFee > 0 else { return false }
         let freeUntil = acceptedAt.advanced(by: .seconds(terms.rules.freeCancelSeconds))
-        return status == .arrived || status == .accepted && now >= freeUntil && now <= arriveBy
+        if status == .arrived { return arrivedInTime }
+        return status == .accepted && now >= freeUntil && now <= arriveBy
     }
 
     /// What the order's one ``deadlineTimer`` does next, and when. Nil for a debt, and once the order is archived.

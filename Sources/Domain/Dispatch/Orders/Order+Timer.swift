@@ -24,17 +24,12 @@ extension Order {
         _ positions: Positions,
         _ txn: Transaction
     ) async throws {
-        if timer?.event == .noShow, !isAssociatePresent(positions) {
-            // Nothing shows that the associate has waited, so no fee is due.
-            try await OrderEditor.cancelWithRequest(id, by: nil, context, in: txn)
-            var search = try await DispatchRequestEditor(request, in: txn)
-            try await search.cancel()
-            return try await search.save()
-        }
         var editor = try await OrderEditor(self, context, notBefore: due, in: txn)
         // The next deadline may be this very one, for example with `paymentSeconds` of 0. It would get no new job.
         while let timer = editor.order.timer, timer.due <= editor.now {
-            if timer.event.changesStatus {
+            if timer.event == .noShow {
+                try await editor.endWaiting(by: nil, positions)
+            } else if timer.event.changesStatus {
                 try await editor.end(with: timer.event, by: nil)
             } else {
                 try editor.take(timer.event, by: nil)

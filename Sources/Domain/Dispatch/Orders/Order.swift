@@ -18,7 +18,7 @@ package struct Order: Record, Hashable {
     package let terms: RequestTerms
     package internal(set) var details: RequestDetails
     package internal(set) var billing: OrderBilling
-    /// Four digits that only the requester sees. They prove that the associate has met the requester.
+    /// Four digits that the associate does not see. They prove that the associate has met the requester.
     package internal(set) var code: String
     package let acceptedAt: Instant
     package internal(set) var status = Status.accepted
@@ -27,6 +27,8 @@ package struct Order: Record, Hashable {
     package internal(set) var arrivedAt: Instant?
     package internal(set) var startedAt: Instant?
     package internal(set) var endedAt: Instant?
+    /// The earlier end that a device has reported, if it lowered the bill.
+    package internal(set) var stoppedAt: Instant?
     /// The associate is free for other work from this time on. Set once.
     package internal(set) var releasedAt: Instant?
     package internal(set) var closedAt: Instant?
@@ -87,6 +89,7 @@ package struct Order: Record, Hashable {
         isArchived = try reader.flag(ifPresent: 19) ?? false
         lastEvent = try reader.choice(20)
         revision = try reader.number(21)
+        stoppedAt = try reader.instant(ifPresent: 22)
         reminder = try reader.choice(ifPresent: 29)
     }
 
@@ -112,6 +115,7 @@ package struct Order: Record, Hashable {
         writer.flag(19, isArchived ? true : nil)
         writer.choice(20, lastEvent)
         writer.number(21, revision)
+        writer.instant(22, stoppedAt)
         writer.choice(29, reminder)
     }
 }

@@ -31,9 +31,10 @@ package enum OrderStep: Hashable, Sendable {
             }
         }
 
-        func isAllowed(for role: Order.Role, isManager: Bool) -> Bool {
+        func isAllowed(on order: Order, for role: Order.Role, isManager: Bool) -> Bool {
             switch self {
-            case .arrive, .start, .cancel, .noShow: role == .associate
+            case .arrive, .start: role == .associate || isManager && order.details.isForCaller
+            case .cancel, .noShow: role == .associate
             case .stop: true
             case .waive, .reassign, .correct: isManager
             }
@@ -76,7 +77,7 @@ extension Order {
 
     /// Returns the steps that the status allows a caller to take.
     func possibleSteps(for role: Role, isManager: Bool) -> [OrderStep.Kind] {
-        OrderStep.Kind.allCases.filter { allows($0.event) && $0.isAllowed(for: role, isManager: isManager) }
+        OrderStep.Kind.allCases.filter { allows($0.event) && $0.isAllowed(on: self, for: role, isManager: isManager) }
     }
 
     func illegalTransition(for role: Role?, isManager: Bool = false) -> DomainError {

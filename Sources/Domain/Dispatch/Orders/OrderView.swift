@@ -15,8 +15,8 @@ package struct OrderView: Hashable, Sendable {
     /// The names of the steps that the order's status allows the caller to take.
     package var possibleSteps: [String] { order.possibleSteps(for: role, isManager: isManager).map(\.rawValue) }
 
-    /// The order's code, for its requester.
-    package var code: String? { role == .requester ? order.code : nil }
+    /// The order's code, for its requester. A caller has no page, so managers see theirs.
+    package var code: String? { role == .requester || isManager && order.details.callerName != nil ? order.code : nil }
 
     fileprivate init(
         _ order: Order,
@@ -26,6 +26,8 @@ package struct OrderView: Hashable, Sendable {
         associate: OrderParty
     ) {
         var (order, requester) = (order, requester)
+        requester.name = order.details.callerName ?? requester.name
+        if order.endedAt != nil { order.details.contactPhone = nil }
         if disclosure != .everything { order.details.erase() }
         if disclosure == .nothing { requester.name = ClientDisclosure.withheldName }
         self.order = order

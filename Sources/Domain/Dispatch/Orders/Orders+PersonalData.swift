@@ -54,6 +54,7 @@ extension Orders {
             "role": ExportValue(order.party(user)?.name), "service": .text(order.terms.serviceName),
             "status": .text(order.status.name), "outcome": ExportValue(order.outcome?.name), "place": place ?? .null,
             "address": ExportValue(details.address), "recipient": ExportValue(details.recipient),
+            "contactPhone": ExportValue(details.contactPhone),
             "note": ExportValue(details.note), "acceptedAt": ExportValue(order.acceptedAt),
             "arrivedAt": ExportValue(order.arrivedAt), "startedAt": ExportValue(order.startedAt),
             "endedAt": ExportValue(order.endedAt), "minutes": ExportValue(minutes),

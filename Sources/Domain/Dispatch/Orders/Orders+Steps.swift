@@ -6,12 +6,15 @@ internal import KVStore
 extension Orders {
     /// Takes a step. Repeating the last one changes nothing.
     ///
+    /// - Parameter tappedAt: The time of a stop according to the caller's device. A requester's is ignored, because
+    ///   they could shorten their own bill with it.
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `illegal-transition`, `wrong-code`, `too-far`,
     ///   `too-early`, `associate-unavailable`, `upgrade-not-finished`), ``TooManyOrderCodes``, or a store error.
     package func take(
         _ step: OrderStep,
         on id: OrderID,
         by actor: Actor,
+        tappedAt: Instant? = nil,
         once key: RequestKey?,
         answer: (OrderView) -> RecordedResponse
     ) async throws -> IdempotentResult {
@@ -21,11 +24,12 @@ extension Orders {
             let access = try await access(to: id, for: step.kind, by: actor, txn)
             let (role, isManager) = (access.role ?? .manager, access.isManager)
             var order = access.order
-            if try Self.isNew(step, for: order, as: role, isManager: isManager) {
-                // The step became legal only after the check, so a guess would go uncounted.
-                guard isCodeChecked else { throw order.illegalTransition(for: role) }
+            let reportedEnd = step == .stop && role != .requester ? tappedAt : nil
+            let lowersBill = txn.level >= .managedOrders && reportedEnd.flatMap(order.lowerMinutes) != nil
+            if try lowersBill || Self.isNew(step, for: order, as: role, isManager: isManager) {
+                if !isCodeChecked { try Self.checkUncountedCode(of: step, for: order, as: role) }
                 var editor = try await OrderEditor(order, context, in: txn)
-                try await apply(step, by: actor.user, to: &editor)
+                try await apply(step, by: actor.user, reportedEnd: reportedEnd, to: &editor)
                 try await editor.save()
                 order = editor.order
                 if case .reassign(let next?) = step { try await offer(order.request, to: next, in: txn) }
@@ -44,7 +48,7 @@ extension Orders {
     ) async throws -> (order: Order, role: Order.Role?, isManager: Bool) {
         guard let order = try await txn.order(id)?.record else { throw DomainError.notFound }
         let party = order.party(actor.user)
-        if let party, step.isAllowed(for: party, isManager: false) { return (order, party, false) }
+        if let party, step.isAllowed(on: order, for: party, isManager: false) { return (order, party, false) }
         if try await context.organizers.mayOrganize(actor.user, for: order.organization, in: txn) {
             return (order, party ?? .manager, true)
         }
@@ -70,7 +74,7 @@ extension Orders {
         as role: Order.Role,
         isManager: Bool
     ) throws(DomainError) -> Bool {
-        guard step.kind.isAllowed(for: role, isManager: isManager) else {
+        guard step.kind.isAllowed(on: order, for: role, isManager: isManager) else {
             guard step == .cancel else { throw .forbidden }
             throw DomainError(
                 .forbidden,
@@ -85,17 +89,28 @@ extension Orders {
         {
             return false
         }
+        // A no-show after a late arrival cancels the request.
+        if step == .noShow, order.lastEvent == .requestCancelled, order.arrivedAt != nil, !order.arrivedInTime {
+            return false
+        }
         if order.lastEvent == step.kind.event { return false }
         throw order.illegalTransition(for: role, isManager: isManager)
     }
 
     /// Inlined, it crashes the optimizer of Swift 6.3 ("While splitting coroutine").
     @inline(never)
-    private func apply(_ step: OrderStep, by user: UserID, to editor: inout OrderEditor) async throws {
+    private func apply(
+        _ step: OrderStep,
+        by user: UserID,
+        reportedEnd: Instant?,
+        to editor: inout OrderEditor
+    ) async throws {
         try checkPlaceAndTime(of: step, for: editor.order, at: editor.now)
         switch step {
         case .arrive, .start: try editor.take(step.kind.event, by: user)
-        case .stop, .cancel, .noShow, .reassign: try await editor.end(with: step.kind.event, by: user)
+        case .stop: try await editor.stop(at: reportedEnd, by: user)
+        case .noShow: try await editor.endWaiting(by: user, positions)
+        case .cancel, .reassign: try await editor.end(with: step.kind.event, by: user)
         case .correct(let correction): try await editor.correct(correction, by: user)
         case .waive(let reason):
             try await editor.settleWaiver(reason: reason, by: user)
@@ -115,11 +130,23 @@ extension Orders {
 
     // MARK: Codes
 
+    /// A manager can read the code, so their tries need no limit.
+    @inline(never)
+    private static func checkUncountedCode(
+        of step: OrderStep,
+        for order: Order,
+        as role: Order.Role
+    ) throws(DomainError) {
+        // An associate's step became legal only after the check, so a guess would go uncounted.
+        guard role == .manager else { throw order.illegalTransition(for: role) }
+        guard step.code == order.code else { throw .wrongOrderCode }
+    }
+
     /// Checks and counts a step's code in a commit of its own, because a refused step commits nothing.
     ///
     /// A right code writes the count too. Concurrent guesses therefore conflict, and none gets past the limit.
     ///
-    /// - Returns: False if the step has a code and is not legal now, so that the code was not checked.
+    /// - Returns: False if the step has a code that was not checked: it is not legal now, or not the associate's.
     private func checkCode(of step: OrderStep, on id: OrderID, by actor: Actor) async throws -> Bool {
         guard let code = step.code else { return true }
         let key = OrderKeys.codeTries(of: id)

@@ -51,10 +51,10 @@ extension Orders {
         return try await read(id, for: actor)
     }
 
-    /// Returns the other party's current position. Nil if there is none, or if the order is over.
+    /// Returns the other party's current position. Nil if there is none, or if the caller may not see it.
     package func position(in tracking: OrderTracking) -> TrackedPosition? {
-        guard !tracking.isOver, let place = tracking.view.order.details.place,
-            let position = NamedUser.acting(tracking.counterpart).disclose(positions.position(of:))
+        guard let place = tracking.view.order.details.place,
+            let position = tracking.view.order.sharedPosition(of: tracking.counterpart, positions)
         else { return nil }
         return TrackedPosition(
             position: position,
@@ -81,20 +81,12 @@ extension TrackedPosition {
 }
 
 extension Order {
-    /// Returns whether the associate's current position shows them at the place.
-    func isAssociatePresent(_ positions: Positions) -> Bool {
-        guard let place = details.place, let position = NamedUser.acting(associate).disclose(positions.position(of:))
-        else { return false }
-        let limit = OrderLimits.arrivalMeters
-        return position.accuracyMeters <= limit && position.point.distanceMeters(to: place) <= Double(limit)
-    }
-
     /// The states before this one in which the order had not ended. Until then, only its steps change an order, so they
     /// can be derived from its times.
     fileprivate var earlierStates: [Order] {
         var state = self
         state.billing = OrderBilling(terms.prices, minutes: details.minutes, promo: billing.promo)
-        (state.outcome, state.minutes, state.isFeeDue) = (nil, nil, false)
+        (state.outcome, state.minutes, state.stoppedAt, state.isFeeDue) = (nil, nil, nil, false)
         (state.arrivedAt, state.startedAt, state.endedAt, state.releasedAt, state.closedAt) = (nil, nil, nil, nil, nil)
         (state.status, state.revision) = (.accepted, 1)
         var states = [state]

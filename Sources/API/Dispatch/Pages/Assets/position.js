@@ -43,16 +43,20 @@ for (const button of document.querySelectorAll("[data-locate]")) {
 }
 
 // Sends the location every 5 seconds while the page is visible: <section data-sharing="required" data-token="…">.
-// With "optional", the browser asks for permission only after a click.
+// With "optional", the browser asks for permission only after a click, and the user can turn sharing off.
 const sharing = document.querySelector("[data-sharing]");
+let fix;
 if (sharing) {
   const INTERVAL = 5000, RETRY = 1500;
-  const start = sharing.querySelector("[data-share]"), form = sharing.querySelector("form");
-  let fix, watch, timer, isBusy, problem = "waiting";
+  const start = sharing.querySelector("[data-start-sharing]"), form = sharing.querySelector("form");
+  const end = sharing.querySelector("[data-stop-sharing]");
+  const isTurnedOff = () => end && localStorage.getItem("sharingOff");
+  let watch, timer, isBusy, problem = "waiting";
 
   const report = async () => {
     if (isBusy) return;
     clearTimeout(timer);
+    if (isTurnedOff()) return turnOff();
     // A typed position stands in for the browser's, for as long as this tab is open.
     const typed = form && sessionStorage.getItem("typedPosition");
     const fields = typed ? { place: typed } : fix && coordinates(fix);
@@ -71,7 +75,7 @@ if (sharing) {
       show(sharing, "offline");
     }
     isBusy = false;
-    timer = setTimeout(report, delay);
+    timer = setTimeout(report, isTurnedOff() ? 0 : delay);
   };
 
   const stop = () => {
@@ -79,9 +83,16 @@ if (sharing) {
     watch = fix = undefined;
   };
 
+  const turnOff = () => {
+    stop();
+    [start.hidden, end.hidden] = [false, true];
+    show(sharing, "stopped");
+  };
+
   const follow = () => {
     stop();
     start.hidden = true;
+    if (end) end.hidden = false;
     problem = navigator.geolocation ? "waiting" : explain();
     // A phone that lies still reports no new fixes, so the last one counts until the browser reports an error.
     watch = navigator.geolocation?.watchPosition(next => {
@@ -100,6 +111,7 @@ if (sharing) {
   const resume = async () => {
     const permission = await navigator.permissions?.query({ name: "geolocation" }).catch(() => {});
     if (permission) permission.onchange = resume;
+    if (isTurnedOff()) return turnOff();
     if (sharing.dataset.sharing === "optional" && permission?.state !== "granted") {
       start.hidden = false;
       return;
@@ -113,12 +125,29 @@ if (sharing) {
 
   start.addEventListener("click", () => {
     sessionStorage.removeItem("typedPosition");
+    if (end) localStorage.removeItem("sharingOff");
     follow();
+  });
+  end?.addEventListener("click", () => {
+    localStorage.setItem("sharingOff", "yes");
+    turnOff();
+    start.focus();
   });
   form?.addEventListener("submit", () => sessionStorage.setItem("typedPosition", form.elements.place.value));
   // Browsers give a hidden page no new fixes, and an old one must not pass for the current position.
   document.addEventListener("visibilitychange", () => document.hidden ? stop() : resume());
   if (!document.hidden) resume();
+}
+
+// Sends the measured position at once, if there is one. Rejects without a connection.
+export async function sendPosition() {
+  if (!sharing || !navigator.geolocation || sessionStorage.getItem("typedPosition")) return;
+  const current = fix ?? await new Promise(resolve => {
+    navigator.geolocation.getCurrentPosition(resolve, () => resolve(), { enableHighAccuracy: true, maximumAge: 5000 });
+    // The browser's own timeout does not run while it asks for permission.
+    setTimeout(() => resolve(fix), 10000);
+  });
+  if (current) await send(sharing.dataset.token, coordinates(current));
 }
 
 // A typed position does not outlive the shift.
