@@ -98,24 +98,34 @@ struct OutcomeRoutes: RouteGroup {
                 guard let parts = OutcomeURL.parts(try call.context.parameters.require("outcome")) else {
                     throw Problem.notFound()
                 }
-                switch try await requests.outcome(caller: user, route: parts.route, key: parts.key) {
-                case .absent: return .absent
-                case .begun(let topUp): return try await begun(topUp, user, call.context)
-                case .paying(let id): return try await paying(id, user, call.context)
-                case .refunding(let id):
-                    // The caller requested the refund and may see all of it.
-                    let refund = try await refunds.refund(id, for: user, isPrivileged: true).refund
-                    return refund.status == .processing ? .processing : Self.answered(try await answer(refund))
-                case .concluded(.answered(let answer)):
-                    if parts.route.hasPrefix("POST /v1/organizations/"), parts.route.hasSuffix("/invitations") {
-                        // The recorded response has the invitation's token.
-                        try await platform.services.requireLogin(for: .invited(.member))
-                    }
-                    return Self.answered(answer)
-                case .concluded(.refused(let error)): return Self.refused(error, call.context)
-                }
+                let outcome = try await find(route: parts.route, key: parts.key, user, call.context)
+                guard let response = outcome.response, response.status < 300 else { return outcome }
+                let content = Array(response.body.readableBytesView)
+                let stored = RecordedResponse(status: response.status, content: content, location: response.location)
+                return Self.answered(
+                    try await DispatchResponses.disclosing(stored, of: parts.route, to: call.actor(), platform)
+                )
             }
         ]
+    }
+
+    private func find(route: String, key: String, _ user: UserID, _ context: APIContext) async throws -> Outcome {
+        switch try await requests.outcome(caller: user, route: route, key: key) {
+        case .absent: return .absent
+        case .begun(let topUp): return try await begun(topUp, user, context)
+        case .paying(let id): return try await paying(id, user, context)
+        case .refunding(let id):
+            // The caller requested the refund and may see all of it.
+            let refund = try await refunds.refund(id, for: user, isPrivileged: true).refund
+            return refund.status == .processing ? .processing : Self.answered(try await answer(refund))
+        case .concluded(.answered(let answer)):
+            if route.hasPrefix("POST /v1/organizations/"), route.hasSuffix("/invitations") {
+                // The recorded response has the invitation's token.
+                try await platform.services.requireLogin(for: .invited(.member))
+            }
+            return Self.answered(answer)
+        case .concluded(.refused(let error)): return Self.refused(error, context)
+        }
     }
 
     /// Derives the outcome of an unfinished request from the state of its top-up.

@@ -13,12 +13,12 @@ package enum BillSchemas {
     /// Returns 200 if the order is closed, or 202 while the gateway or the associate has yet to confirm the payment.
     @Sendable package static func paid(_ view: OrderView) -> RecordedResponse {
         guard view.order.status != .closed else { return OrderSchemas.changed(view) }
-        return OrderSchemas.order.recorded(view, status: 202, location: "/v1/orders/\(view.order.id)")
+        return DispatchResponses.order.recorded(view, status: 202, location: "/v1/orders/\(view.order.id)")
     }
 
     /// Returns 201 if the refund succeeded, or 202 while the gateway has not decided.
     @Sendable package static func refunded(_ item: OrderRefund) -> RecordedResponse {
-        refund.recorded(
+        DispatchResponses.refund.recorded(
             item,
             status: item.refund.status == .succeeded ? 201 : 202,
             location: "/v1/refunds/\(item.refund.id)"

@@ -24,9 +24,11 @@ struct OrderPaymentRoutes: RouteGroup {
 
     private let payments: OrderPayments
     private let refunds: OrderRefunds
+    private let platform: Platform
 
     init?(_ services: APIServices) {
         guard let platform = services.platform else { return nil }
+        self.platform = platform
         payments = platform.orderPayments
         refunds = platform.orderRefunds
     }
@@ -47,14 +49,16 @@ struct OrderPaymentRoutes: RouteGroup {
             reply: .recorded(OrderSchemas.order, statuses: [200, 202]),
             problems: Self.refusals + Self.paymentRefusals + ProblemKind.cardProblems
         ) { call in
-            try await payments.pay(
-                call.id("order"),
-                with: call.body.source,
-                tip: call.body.tip,
-                by: call.actor(),
-                once: call.requiredKey,
-                answer: BillSchemas.paid
-            )
+            try await DispatchResponses.order.run(for: call.actor(), platform, storing: BillSchemas.paid) {
+                try await payments.pay(
+                    call.id("order"),
+                    with: call.body.source,
+                    tip: call.body.tip,
+                    by: call.actor(),
+                    once: call.requiredKey,
+                    answer: $0
+                )
+            }
         }
     }
 
@@ -73,14 +77,16 @@ struct OrderPaymentRoutes: RouteGroup {
             reply: .recorded(OrderSchemas.order, statuses: [200]),
             problems: Self.refusals
         ) { call in
-            try await payments.confirmCash(
-                call.id("order"),
-                received: call.body.received,
-                tip: call.body.tip,
-                by: call.actor(),
-                once: call.requiredKey,
-                answer: OrderSchemas.changed
-            )
+            try await DispatchResponses.order.run(for: call.actor(), platform, storing: OrderSchemas.changed) {
+                try await payments.confirmCash(
+                    call.id("order"),
+                    received: call.body.received,
+                    tip: call.body.tip,
+                    by: call.actor(),
+                    once: call.requiredKey,
+                    answer: $0
+                )
+            }
         }
     }
 
@@ -101,14 +107,16 @@ struct OrderPaymentRoutes: RouteGroup {
                 .refundTooLarge, .notPaid, .insufficientFunds, RefundRoutes.disputed, BillingRoutes.requesterErased,
             ]
         ) { call in
-            try await refunds.refund(
-                call.id("order"),
-                amount: call.body.amount,
-                reason: call.body.reason,
-                by: call.actor(),
-                once: call.requiredKey,
-                answer: BillSchemas.refunded
-            )
+            try await DispatchResponses.refund.run(for: call.actor(), platform, storing: BillSchemas.refunded) {
+                try await refunds.refund(
+                    call.id("order"),
+                    amount: call.body.amount,
+                    reason: call.body.reason,
+                    by: call.actor(),
+                    once: call.requiredKey,
+                    answer: $0
+                )
+            }
         }
     }
 

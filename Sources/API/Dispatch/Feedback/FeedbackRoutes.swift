@@ -21,9 +21,11 @@ struct FeedbackRoutes: RouteGroup {
     private let feedbacks: OrderFeedbacks
     private let posts: SocialPosts
     private let keys: [[UInt8]]
+    private let platform: Platform
 
     init?(_ services: APIServices) {
         guard let platform = services.platform else { return nil }
+        self.platform = platform
         feedbacks = platform.orderFeedbacks
         posts = platform.socialPosts
         keys = platform.socialKeys
@@ -52,14 +54,16 @@ struct FeedbackRoutes: RouteGroup {
                 reply: .recorded(Self.feedback),
                 problems: [.alreadyRated, .feedbackClosed]
             ) { call in
-                try await feedbacks.give(
-                    rating: call.body.rating,
-                    comment: call.body.comment,
-                    on: call.id("order"),
-                    by: call.actor(),
-                    once: call.key,
-                    answer: OrderSchemas.rated
-                )
+                try await DispatchResponses.feedback.run(for: call.actor(), platform, storing: OrderSchemas.rated) {
+                    try await feedbacks.give(
+                        rating: call.body.rating,
+                        comment: call.body.comment,
+                        on: call.id("order"),
+                        by: call.actor(),
+                        once: call.key,
+                        answer: $0
+                    )
+                }
             },
         ]
     }

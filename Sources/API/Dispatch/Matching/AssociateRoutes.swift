@@ -18,9 +18,11 @@ struct AssociateRoutes: RouteGroup {
     let associates: Associates
     let authentication: Authentication
     private let offers: DispatchOffers
+    private let platform: Platform
 
     init?(_ services: APIServices) {
         guard let platform = services.platform else { return nil }
+        self.platform = platform
         associates = platform.associates
         offers = platform.dispatchOffers
         authentication = services.sessions.authentication
@@ -118,12 +120,14 @@ struct AssociateRoutes: RouteGroup {
                 reply: .recorded(OrderSchemas.order, statuses: [200]),
                 problems: [.illegalTransition]
             ) { call in
-                try await offers.accept(
-                    call.id("offer"),
-                    by: call.user(),
-                    once: call.key,
-                    answer: AssociateSchemas.accepted
-                )
+                try await DispatchResponses.order.run(for: call.actor(), platform, storing: AssociateSchemas.accepted) {
+                    try await offers.accept(
+                        call.id("offer"),
+                        by: call.user(),
+                        once: call.key,
+                        answer: $0
+                    )
+                }
             },
             Route(
                 .declineOffer,

@@ -49,7 +49,7 @@ package enum AssociateSchemas {
     )
 
     @Sendable package static func accepted(_ view: OrderView) -> RecordedResponse {
-        OrderSchemas.order.recorded(view, status: 200)
+        DispatchResponses.order.recorded(view, status: 200)
     }
 
     @Sendable package static func declined(_ declined: DispatchOffer) -> RecordedResponse {

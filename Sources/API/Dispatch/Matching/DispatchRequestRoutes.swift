@@ -1,6 +1,6 @@
 internal import APIKit
 package import APIPlatform
-internal import DomainDispatch
+package import DomainDispatch
 internal import HTTPTypes
 
 /// `/v1/dispatch/requests`.
@@ -20,9 +20,11 @@ struct DispatchRequestRoutes: RouteGroup {
 
     private let requests: DispatchRequests
     private let creation: DispatchRequestCreation
+    private let platform: Platform
 
     init?(_ services: APIServices) {
         guard let platform = services.platform else { return nil }
+        self.platform = platform
         requests = platform.dispatchRequests
         creation = DispatchRequestCreation(services, platform)
     }
@@ -42,7 +44,13 @@ struct DispatchRequestRoutes: RouteGroup {
                     .tooManyOpenRequests, .termsChanged, .servicePaused, .forbidden, .upgradeNotFinished,
                 ]
             ) { call in
-                try await creation.create(call.body, by: call.user(), once: call.requiredKey)
+                try await DispatchResponses.request.run(
+                    for: call.actor(),
+                    platform,
+                    storing: DispatchRequestSchemas.created
+                ) {
+                    try await creation.create(call.body, by: call.user(), once: call.requiredKey, answer: $0)
+                }
             },
             Route(
                 .get("/v1/dispatch/requests"),
@@ -83,12 +91,18 @@ struct DispatchRequestRoutes: RouteGroup {
                 reply: .recorded(DispatchRequestSchemas.request, statuses: [200]),
                 problems: [.illegalTransition]
             ) { call in
-                try await requests.cancel(
-                    call.id("request"),
-                    by: call.user(),
-                    once: call.key,
-                    answer: DispatchRequestSchemas.cancelled
-                )
+                try await DispatchResponses.request.run(
+                    for: call.actor(),
+                    platform,
+                    storing: DispatchRequestSchemas.cancelled
+                ) {
+                    try await requests.cancel(
+                        call.id("request"),
+                        by: call.user(),
+                        once: call.key,
+                        answer: $0
+                    )
+                }
             },
         ]
     }
@@ -108,11 +122,11 @@ package struct DispatchRequestCreation: Sendable {
     package func create(
         _ draft: DispatchRequestSchemas.Draft,
         by user: UserID,
-        once key: RequestKey
+        once key: RequestKey,
+        answer: (DispatchRequestView) -> RecordedResponse = DispatchRequestSchemas.created
     ) async throws -> IdempotentResult {
         if draft.details.promoCode != nil { try Self.require(wrongCodes.peek(user.description)) }
         do {
-            let answer = DispatchRequestSchemas.created
             return try await requests.create(
                 draft.details,
                 service: draft.service,

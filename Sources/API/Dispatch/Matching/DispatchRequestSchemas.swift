@@ -62,11 +62,11 @@ package enum DispatchRequestSchemas {
     }
 
     @Sendable package static func created(_ view: DispatchRequestView) -> RecordedResponse {
-        request.recorded(view, location: "/v1/dispatch/requests/\(view.request.id)")
+        DispatchResponses.request.recorded(view, location: "/v1/dispatch/requests/\(view.request.id)")
     }
 
     @Sendable package static func cancelled(_ view: DispatchRequestView) -> RecordedResponse {
-        request.recorded(view, status: 200)
+        DispatchResponses.request.recorded(view, status: 200)
     }
 
     package struct Draft: Sendable {

@@ -25,9 +25,11 @@ struct OrderRoutes: RouteGroup {
     let orders: Orders
     let positions: Positions
     let authentication: Authentication
+    private let platform: Platform
 
     init?(_ services: APIServices) {
         guard let platform = services.platform else { return nil }
+        self.platform = platform
         orders = platform.orders
         positions = platform.positions
         authentication = services.sessions.authentication
@@ -190,14 +192,16 @@ struct OrderRoutes: RouteGroup {
         tappedAt: Instant? = nil,
         _ call: Call<some Sendable>
     ) async throws -> IdempotentResult {
-        try await orders.take(
-            step,
-            on: call.id("order"),
-            by: call.actor(),
-            tappedAt: tappedAt,
-            once: call.key,
-            answer: OrderSchemas.changed
-        )
+        try await DispatchResponses.order.run(for: call.actor(), platform, storing: OrderSchemas.changed) {
+            try await orders.take(
+                step,
+                on: call.id("order"),
+                by: call.actor(),
+                tappedAt: tappedAt,
+                once: call.key,
+                answer: $0
+            )
+        }
     }
 }
 

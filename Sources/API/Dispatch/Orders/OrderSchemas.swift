@@ -17,10 +17,12 @@ package enum OrderSchemas {
     package static let rating = IntegerRule.integer(1...5)
     package static let comment = TextRule.text(OrderLimits.commentCharacters, lines: true)
 
-    package static func changed(_ view: OrderView) -> RecordedResponse { order.recorded(view, status: 200) }
+    package static func changed(_ view: OrderView) -> RecordedResponse {
+        DispatchResponses.order.recorded(view, status: 200)
+    }
 
     package static func rated(_ item: OrderFeedbacks.Item) -> RecordedResponse {
-        FeedbackRoutes.feedback.recorded(item, location: "/v1/orders/\(item.feedback.order)/feedback")
+        DispatchResponses.feedback.recorded(item, location: "/v1/orders/\(item.feedback.order)/feedback")
     }
 
     // MARK: Orders

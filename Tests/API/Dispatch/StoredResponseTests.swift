@@ -1,0 +1,91 @@
+import Domain
+import HTTPTypes
+import TestAssertions
+import Testing
+
+@testable import APIDispatch
+@testable import APIKit
+@testable import APIPlatform
+@testable import APITestSupport
+
+/// A request that has succeeded under an idempotency key.
+private struct Sent {
+    let api: DispatchAPI
+    let path: String
+    let user: TestUser
+    let body: String?
+    let key: RequestKey
+    let response: String
+
+    /// Checks that an immediate replay is identical, and that the store holds no personal data of the response.
+    init(_ api: DispatchAPI, _ path: String, as user: TestUser, _ body: String? = nil) async throws {
+        let first = try await api.post(path, as: user, body, key: "once")
+        try #require(first.status < 300, "\(first.text)")
+        (self.api, self.path, self.user, self.body, response) = (api, path, user, body, first.text)
+        key = RequestKey(caller: try #require(UserID(user.id)), route: "POST " + path, key: "once", fingerprint: [])
+        for text in try await replays() { #expect(text.contains(first.text), "\(path)") }
+        let outcome = try await api.server.platform.requests.outcome(caller: key.caller, route: key.route, key: "once")
+        guard case .concluded(.answered(let stored)) = outcome else { throw DomainError.notFound }
+        #expect(!isPersonal(String(decoding: stored.content, as: UTF8.self)), "\(path)")
+    }
+
+    func replays() async throws -> [String] {
+        let replay = try await api.post(path, as: user, body, key: "once")
+        let outcome = try await api.get(OutcomeURL.path(key), as: user)
+        #expect(replay.status < 300 && outcome.status == 200, "\(path)")
+        return [replay.text, outcome.text]
+    }
+}
+
+private func hasDetails(_ text: String) -> Bool { ["Zebra", "+4179", "latitude"].contains { text.contains($0) } }
+private func isPersonal(_ text: String) -> Bool { hasDetails(text) || text.contains("of rita") }
+
+@Suite struct StoredResponseTests {
+    private static let details =
+        #", "address": "Zebra Street", "recipient": "Mrs Zebra", "note": "Zebra", "contactPhone": "+41791234567""#
+
+    @Test func aReplayShowsAnAssociateOnlyWhatTheyMayStillRead() async throws {
+        try await DispatchAPI.run { api in
+            try await api.request(api.service(), Self.details)
+            var sent = [try await Sent(api, api.offer(to: api.alan) + "/accept", as: api.alan)]
+            let order = "/v1/orders/" + (try #require(try await api.me(api.alan)["order"]["id"].string))
+            let code = try await api.code(of: order)
+            for (step, body) in [("arrive", code), ("start", code), ("stop", "{}"), ("cash", #"{"received": false}"#)] {
+                sent.append(try await Sent(api, "\(order)/\(step)", as: api.alan, body))
+            }
+            #expect(sent.allSatisfy { hasDetails($0.response) })
+            _ = try await Sent(api, order + "/cash", as: api.mia, #"{"received": true}"#)
+            _ = try await Sent(api, order + "/refunds", as: api.mia, #"{"amount": 100}"#)
+            _ = try await Sent(api, order + "/feedback", as: api.alan, #"{"rating": 4, "comment": "Zebra"}"#)
+            for request in sent { expect(try await !request.replays().contains(where: hasDetails), "\(request.path)") }
+            _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.mia)
+            for request in sent { expect(try await !request.replays().contains(where: isPersonal), "\(request.path)") }
+
+            // Earlier releases stored the whole response.
+            let old = try await DispatchResponses.disclosing(
+                RecordedResponse(status: 200, content: Array(sent[0].response.utf8)),
+                of: sent[0].key.route,
+                to: Actor(user: sent[0].key.caller, roles: []),
+                api.server.platform
+            )
+            #expect(!isPersonal(String(decoding: old.content, as: UTF8.self)))
+        }
+    }
+
+    @Test func aReplayShowsAFormerManagerNothingOfTheClient() async throws {
+        try await DispatchAPI.run { api in
+            let (max, service) = (try await api.client.user("max"), try await api.service())
+            let member = "\(api.organization)/members/\(max.id)"
+            _ = try await api.client.send(.put, member, as: api.mia, body: #"{"role": "manager"}"#)
+            let (request, order) = try await api.order(service, Self.details)
+            let call = #"{"serviceId": "\#(service)", "place": \#(DispatchAPI.place), "callerName": "Mr Zebra"}"#
+            let sent = [
+                try await Sent(api, order + "/reassign", as: max), try await Sent(api, request + "/cancel", as: max),
+                try await Sent(api, "/v1/dispatch/requests", as: max, call),
+            ]
+            #expect(sent.allSatisfy { hasDetails($0.response) })
+            _ = try await api.client.send(.delete, member, as: api.mia)
+            for request in sent { expect(try await !request.replays().contains(where: isPersonal), "\(request.path)") }
+        }
+    }
+}
