@@ -13,13 +13,7 @@ from .sample import HOSTILE, LONG, Person, moment
 from .steps import PHONE
 
 SOCIAL_KEY = random_key()
-PRICES = {
-    "currency": "USD",
-    "minuteFee": 40,
-    "cancelFee": 500,
-    "taxBasisPoints": 800,
-    "minimumMinutes": 60,
-}
+PRICES = {"currency": "USD", "minuteFee": 40, "cancelFee": 500, "taxBasisPoints": 800, "minimumMinutes": 60}
 
 
 @contextlib.contextmanager
@@ -33,9 +27,7 @@ def step(number, name):
 
 def appears(visitor, text):
     """Waits for a text without touching the page."""
-    visitor.page.locator("main").get_by_text(text).locator(
-        "visible=true"
-    ).first.wait_for()
+    visitor.page.locator("main").get_by_text(text).locator("visible=true").first.wait_for()
 
 
 def fill(visitor, fields):
@@ -45,20 +37,14 @@ def fill(visitor, fields):
 
 def phone(scene, person, latitude):
     place = {"latitude": latitude, "longitude": 8.5, "accuracy": 8}
-    return scene.visitor(
-        person, width=PHONE, geolocation=place, permissions=["geolocation"]
-    )
+    return scene.visitor(person, width=PHONE, geolocation=place, permissions=["geolocation"])
 
 
 def social_post(cluster, post_id, text):
     """Sends a post as a social network's adapter does, with a Standard Webhooks signature."""
-    body = json.dumps(
-        {"network": "mastodon", "postId": post_id, "text": text, "author": "@ada"}
-    ).encode()
+    body = json.dumps({"network": "mastodon", "postId": post_id, "text": text, "author": "@ada"}).encode()
     now = str(int(time.time()))
-    digest = hmac.digest(
-        base64.b64decode(SOCIAL_KEY), f"{post_id}.{now}.".encode() + body, "sha256"
-    )
+    digest = hmac.digest(base64.b64decode(SOCIAL_KEY), f"{post_id}.{now}.".encode() + body, "sha256")
     fields = {
         "Content-Type": "application/json",
         "webhook-id": post_id,
@@ -71,53 +57,28 @@ def social_post(cluster, post_id, text):
 class Agency:
     """An organization with one service. Each agency has its own latitude, so that none takes another's requests."""
 
-    def __init__(
-        self, cluster, key, latitude, name="Carry and lift", employer=None, **terms
-    ):
+    def __init__(self, cluster, key, latitude, name="Carry and lift", employer=None, **terms):
         """`employer` is a manager and the id of their organization. By default, both are new."""
         self.cluster, self.key, self.count = cluster, key, 0
         self.place = {"latitude": latitude, "longitude": 8.5}
-        self.manager = (
-            employer[0] if employer else Person(cluster, key + "manager", "Mia")
-        )
-        self.id = (
-            employer[1]
-            if employer
-            else self.manager.post("/v1/organizations", {"name": "Helping Hands"})["id"]
-        )
-        service = {
-            "name": name,
-            "zones": [{"name": "Town", **self.place, "radiusMeters": 5_000}],
-            **PRICES,
-            **terms,
-        }
-        self.service = self.manager.post(
-            f"/v1/organizations/{self.id}/services", service
-        )["id"]
+        self.manager = employer[0] if employer else Person(cluster, key + "manager", "Mia")
+        self.id = employer[1] if employer else self.manager.post("/v1/organizations", {"name": "Helping Hands"})["id"]
+        service = {"name": name, "zones": [{"name": "Town", **self.place, "radiusMeters": 5_000}], **PRICES, **terms}
+        self.service = self.manager.post(f"/v1/organizations/{self.id}/services", service)["id"]
 
     def helper(self, name="Ivo"):
         """Engages a new user, who is offline."""
         self.count += 1
         person = Person(self.cluster, f"{self.key}helper{self.count}", name, 5_000)
-        self.manager.must(
-            "PUT", f"/v1/organizations/{self.id}/associates/{person.id}", {"skills": []}
-        )
+        self.manager.must("PUT", f"/v1/organizations/{self.id}/associates/{person.id}", {"skills": []})
         return person
 
     def ask(self, requester, **details):
-        return requester.post(
-            "/v1/dispatch/requests",
-            {"serviceId": self.service, "place": self.place, **details},
-        )
+        return requester.post("/v1/dispatch/requests", {"serviceId": self.service, "place": self.place, **details})
 
     def offer(self, helper, requester, **details):
         now = datetime.datetime.now(datetime.UTC).isoformat(timespec="milliseconds")
-        position = {
-            "latitude": self.place["latitude"] + 0.003,
-            "longitude": 8.503,
-            "accuracyMeters": 5,
-            "at": now,
-        }
+        position = {"latitude": self.place["latitude"] + 0.003, "longitude": 8.503, "accuracyMeters": 5, "at": now}
         helper.must("PUT", "/v1/users/me/position", position)
         helper.must("PUT", "/v1/associates/me/shift", {"online": True})
         self.ask(requester, **details)
@@ -126,30 +87,21 @@ class Agency:
 
     def order(self, helper, requester, steps=("arrive", "start", "stop"), **details):
         """Returns the page of a new order on which the helper has taken these steps. The helper goes offline."""
-        order = helper.post(
-            f"/v1/offers/{self.offer(helper, requester, **details)}/accept", {}
-        )["id"]
+        order = helper.post(f"/v1/offers/{self.offer(helper, requester, **details)}/accept", {})["id"]
         helper.must("PUT", "/v1/associates/me/shift", {"online": False})
         code = {"code": requester.get(f"/v1/orders/{order}")["code"]}
         for step in steps:
-            helper.post(
-                f"/v1/orders/{order}/{step}",
-                code if step in ("arrive", "start") else {},
-            )
+            helper.post(f"/v1/orders/{order}/{step}", code if step in ("arrive", "start") else {})
         return f"/orders/{order}"
 
 
 def pages(sample):
     """The rows for `looks.pages`. Most texts are hostile."""
     cluster, eve, hana = sample.cluster, sample.eve, sample.hana
-    agency = Agency(
-        cluster, "looks", 10, HOSTILE[:200], searchSeconds=86_400, paymentSeconds=86_400
-    )
+    agency = Agency(cluster, "looks", 10, HOSTILE[:200], searchSeconds=86_400, paymentSeconds=86_400)
     manager, desk = agency.manager, f"/dispatch/{agency.id}"
     details = {"address": HOSTILE, "note": HOSTILE, "recipient": LONG, "minutes": 90}
-    driver, waiter, worker, creditor, debtor, earner = (
-        agency.helper(HOSTILE[:100]) for _ in range(6)
-    )
+    driver, waiter, worker, creditor, debtor, earner = (agency.helper(HOSTILE[:100]) for _ in range(6))
     underway = agency.order(driver, eve, [], **details)
     arrived = agency.order(waiter, eve, ["arrive"])
     started = agency.order(worker, eve, ["arrive", "start"])
@@ -159,41 +111,21 @@ def pages(sample):
     disputed = agency.order(debtor, eve)
     debtor.post(f"/v1{disputed}/cash", {"received": False})
     closed = agency.order(earner, eve, **details)
-    invoice = eve.post(
-        f"/v1{closed}/payment", {"source": {"type": "wallet"}, "tip": 400}
-    )["invoiceId"]
+    invoice = eve.post(f"/v1{closed}/payment", {"source": {"type": "wallet"}, "tip": 400})["invoiceId"]
     earner.post(f"/v1{closed}/feedback", {"rating": 4, "comment": HOSTILE})
     manager.post(f"/v1{closed}/refunds", {"amount": 100, "reason": HOSTILE})
-    earner.post(
-        "/v1/associates/me/payouts",
-        {"amount": 500, "currency": "USD", "bankAccount": LONG},
-    )
-    searching, later = (
-        agency.ask(eve, **details)["id"],
-        agency.ask(eve, startsAt=moment(3, 9))["id"],
-    )
-    manager.must(
-        "PUT", f"/v1/dispatch/requests/{later}/assignment", {"associateId": driver.id}
-    )
+    earner.post("/v1/associates/me/payouts", {"amount": 500, "currency": "USD", "bankAccount": LONG})
+    searching, later = agency.ask(eve, **details)["id"], agency.ask(eve, startsAt=moment(3, 9))["id"]
+    manager.must("PUT", f"/v1/dispatch/requests/{later}/assignment", {"associateId": driver.id})
     social_post(cluster, "looks", HOSTILE)
     hana.post(
         "/v1/dispatch/promo-codes",
-        {
-            "code": LONG[:40],
-            "currency": "USD",
-            "amountOff": 300,
-            "budget": 9_000,
-            "endsAt": moment(30, 0),
-        },
+        {"code": LONG[:40], "currency": "USD", "amountOff": 300, "budget": 9_000, "endsAt": moment(30, 0)},
     )
     return [
         ("dispatch-find", None, "/helpers"),
         ("dispatch-found", eve, "/helpers?place=10,8.5"),
-        (
-            "dispatch-ask",
-            sample.fay,
-            f"/helpers/services/{agency.service}?place=10,8.5&when=later&skills=piano",
-        ),
+        ("dispatch-ask", sample.fay, f"/helpers/services/{agency.service}?place=10,8.5&when=later&skills=piano"),
         ("dispatch-searching", eve, f"/helpers/requests/{searching}"),
         ("dispatch-booked", eve, f"/helpers/requests/{later}"),
         ("dispatch-cancel", eve, f"/helpers/requests/{later}/cancel"),

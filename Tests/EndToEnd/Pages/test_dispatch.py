@@ -6,22 +6,12 @@ from harness import PASSWORD, wait_for
 
 from .dispatch import Agency, appears, fill, phone, social_post, step
 from .sample import Person
-from .steps import (
-    GOOD,
-    PHONE,
-    enter_card,
-    mailed_link,
-    reach_card_page,
-    wait_for_heading,
-)
+from .steps import GOOD, PHONE, enter_card, mailed_link, reach_card_page, wait_for_heading
 
 
 def start_at(visitor, link):
     # A node may take a second to notice that helpers are offered.
-    wait_for(
-        lambda: f">{link}</a>" in visitor.go("/").text(),
-        f"the start page has the link {link}",
-    )
+    wait_for(lambda: f">{link}</a>" in visitor.go("/").text(), f"the start page has the link {link}")
     visitor.page.get_by_role("link", name=link, exact=True).click()
     visitor.page.wait_for_load_state()
 
@@ -45,9 +35,7 @@ def test_dispatch_takes_an_order_through_all_19_steps(scene, hana):
     promo = {"code": "HELLO", "currency": "USD", "amountOff": 300, "budget": 3_000}
     hana.post("/v1/dispatch/promo-codes", promo)
     with phone(scene, requester, 20) as ada, phone(scene, helper, 20.012) as ivo:
-        ivo.context.add_init_script(
-            "{ const now = Date.now; Date.now = () => now() + 600_000; }"
-        )
+        ivo.context.add_init_script("{ const now = Date.now; Date.now = () => now() + 600_000; }")
         with step(1, "both locations are synced"):
             go_online(ivo)
             appears(ivo, "Waiting for an offer")
@@ -55,31 +43,18 @@ def test_dispatch_takes_an_order_through_all_19_steps(scene, hana):
             ada.press("Use my location")
             appears(ada, "Services at 20, 8.5")
             ada.sees("Carry and lift", "$25.92", "min away")
-        with step(
-            2, "the request is offered to the nearest helper, for a limited time"
-        ):
+        with step(2, "the request is offered to the nearest helper, for a limited time"):
             ada.follow("Carry and lift")
-            fill(
-                ada,
-                {
-                    "Address (optional)": "9 Mill Lane",
-                    "Anything the helper should know?": "Twelve tables.",
-                },
-            )
+            fill(ada, {"Address (optional)": "9 Mill Lane", "Anything the helper should know?": "Twelve tables."})
             ada.expand("Promo code")
             fill(ada, {"Promo code": "hello"})
             ada.page.get_by_role("button", name="Ask for a helper").dblclick()
             wait_for_heading(ada, "We are asking helpers")
             wait_for_heading(ivo, "Carry and lift, 1.3 km away")
             shown = ivo.page.get_by_role("timer").inner_text()
-            wait_for(
-                lambda: ivo.page.get_by_role("timer").inner_text() != shown,
-                "a tick of the countdown",
-            )
+            wait_for(lambda: ivo.page.get_by_role("timer").inner_text() != shown, "a tick of the countdown")
             scene.inspect(ivo, "an offer")
-            assert len(requester.get("/v1/dispatch/requests")["items"]) == 1, (
-                "a double click made two requests"
-            )
+            assert len(requester.get("/v1/dispatch/requests")["items"]) == 1, "a double click made two requests"
         with step(3, "the helper accepts"):
             ivo.press("Accept")
             wait_for_heading(ivo, "Go to Ada")
@@ -87,9 +62,7 @@ def test_dispatch_takes_an_order_through_all_19_steps(scene, hana):
             ivo.sees("9 Mill Lane", "Twelve tables.")
             wait_for_heading(ada, "Ivo is on the way")
         with step(5, "both have the same order"):
-            assert ada.page.url == ivo.page.url and "/orders/" in ada.page.url, (
-                "the windows show different orders"
-            )
+            assert ada.page.url == ivo.page.url and "/orders/" in ada.page.url, "the windows show different orders"
             order = ada.page.url.rsplit("/", 1)[1]
         with step(6, "both locations are kept while the order goes on"):
             appears(ada, "1.3 km north of the location")
@@ -118,9 +91,7 @@ def test_dispatch_takes_an_order_through_all_19_steps(scene, hana):
             for window in (ada, ivo):
                 wait_for_heading(window, "1 h of help")
                 window.sees("Started", "Ended")
-                assert window.page.locator(".map").count() == 0, (
-                    "the map is still shown"
-                )
+                assert window.page.locator(".map").count() == 0, "the map is still shown"
         with step(12, "the bill has time, discount and tax"):
             ada.sees("1 h at $24 an hour $24.00", "Promo code −$3.00", "$1.68")
         with step(13, "both get the bill"):
@@ -133,11 +104,7 @@ def test_dispatch_takes_an_order_through_all_19_steps(scene, hana):
             reach_card_page(ada, "^Pay")
             enter_card(ada, GOOD)
             appears(ada, "$26.68 was paid by card")
-            made = [
-                amount
-                for intent, amount in scene.cluster.sandbox.charges().items()
-                if intent not in before
-            ]
+            made = [amount for intent, amount in scene.cluster.sandbox.charges().items() if intent not in before]
             assert made == [2_668], f"the sandbox charged {made}"
         with step(15, "the invoice names the payment"):
             ada.follow("Invoice")
@@ -151,22 +118,13 @@ def test_dispatch_takes_an_order_through_all_19_steps(scene, hana):
             ivo.sees("Balance $24.40")
         with step(18, "both are notified and asked for feedback"):
             for window, person in ((ada, requester), (ivo, helper)):
-                wait_for(
-                    lambda p=person: (
-                        p.get("/v1/notifications")["items"][0]["kind"] == "order-closed"
-                    ),
-                    "a notice",
-                )
+                wait_for(lambda p=person: p.get("/v1/notifications")["items"][0]["kind"] == "order-closed", "a notice")
                 window.page.locator("header .account").click()
                 window.navigate(re.compile("^Inbox"))
                 window.page.locator(f"main a[href='/orders/{order}']").first.click()
                 wait_for_heading(window, "How was it with")
         with step(19, "feedback comes from both, and from a social network"):
-            social_post(
-                scene.cluster,
-                "steps",
-                "What a help! " + ada.page.locator("main code").inner_text(),
-            )
+            social_post(scene.cluster, "steps", "What a help! " + ada.page.locator("main code").inner_text())
             rate(ivo, 4, "Friendly.")
             rate(ada, 5, "Quick and careful.")
             ada.sees("Quick and careful.", "Friendly.", "What a help!")
@@ -179,34 +137,16 @@ def test_dispatch_takes_an_order_through_all_19_steps(scene, hana):
 def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
     """A manager creates a service, adds a helper by address, decides on cash, refunds and waives."""
     cluster = scene.cluster
-    manager, helper = (
-        Person(cluster, "deskmia", "Mia"),
-        Person(cluster, "deskivo", "Ivo", 5_000),
-    )
+    manager, helper = Person(cluster, "deskmia", "Mia"), Person(cluster, "deskivo", "Ivo", 5_000)
     requester = Person(cluster, "deskada", "Ada")
-    with (
-        phone(scene, manager, 30) as mia,
-        phone(scene, helper, 30) as ivo,
-        phone(scene, requester, 30) as ada,
-    ):
+    with phone(scene, manager, 30) as mia, phone(scene, helper, 30) as ivo, phone(scene, requester, 30) as ada:
         start_at(mia, "For organizers")
         mia.follow("Organize in your own name")
         mia.navigate("More", "Helpers and orders")
         mia.follow("New service")
-        fill(
-            mia,
-            {
-                "Name": "Repairs",
-                "Base fee": "20",
-                "Name of the zone": "Town",
-                "Radius, in kilometres": "2,5",
-            },
-        )
+        fill(mia, {"Name": "Repairs", "Base fee": "20", "Name of the zone": "Town", "Radius, in kilometres": "2,5"})
         mia.press("Use my location as the centre")
-        wait_for(
-            lambda: mia.page.get_by_label("Centre").input_value().startswith("30.0"),
-            "filling in the centre",
-        )
+        wait_for(lambda: mia.page.get_by_label("Centre").input_value().startswith("30.0"), "filling in the centre")
         mia.press("Save the service")
         mia.sees("Repairs", "$20, one zone")
 
@@ -281,12 +221,8 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         mia.follow(re.compile(r"^\d{4}$"))
         mia.follow("Credit note")
         mia.sees("-000002", "Refunded $5.00")
-        link = mia.page.get_by_role("link", name="Download as PDF").get_attribute(
-            "href"
-        )
-        assert mia.context.request.get(link).body().startswith(b"%PDF"), (
-            "the credit note is no PDF"
-        )
+        link = mia.page.get_by_role("link", name="Download as PDF").get_attribute("href")
+        assert mia.context.request.get(link).body().startswith(b"%PDF"), "the credit note is no PDF"
         for window in (mia, ivo, ada):
             scene.inspect(window, "the end of the manager's journey")
 
@@ -333,15 +269,7 @@ def test_dispatch_codes_and_posts_are_kept_by_an_admin(scene):
         start_at(admin, "Console")
         admin.navigate("Helpers")
         admin.expand("New code")
-        fill(
-            admin,
-            {
-                "Code": "spring",
-                "Discount": "15 %",
-                "Maximum per order": "5",
-                "Budget": "200",
-            },
-        )
+        fill(admin, {"Code": "spring", "Discount": "15 %", "Maximum per order": "5", "Budget": "200"})
         admin.press("Create the code")
         admin.sees("SPRING", "at most $5 per order")
         admin.navigate("Social posts")
@@ -353,6 +281,4 @@ def test_dispatch_codes_and_posts_are_kept_by_an_admin(scene):
         admin.press("Attach it")
         admin.follow("Matched posts")
         admin.sees("Thanks to the nice helper!")
-    assert len(helper.get(f"/v1{order}/feedback")["items"]) == 1, (
-        "the post is not feedback on the order"
-    )
+    assert len(helper.get(f"/v1{order}/feedback")["items"]) == 1, "the post is not feedback on the order"

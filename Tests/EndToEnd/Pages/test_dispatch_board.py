@@ -25,11 +25,7 @@ def offer_to(desk, name):
 def engage(agency):
     """Returns a helper who has accepted their engagement, and is offline."""
     helper = agency.helper()
-    helper.must(
-        "POST",
-        "/v1/users/me/invitations/accept",
-        {"kind": "engagement", "id": agency.id},
-    )
+    helper.must("POST", "/v1/users/me/invitations/accept", {"kind": "engagement", "id": agency.id})
     return helper
 
 
@@ -37,11 +33,7 @@ def test_three_screens_agree_from_an_unanswered_booking_to_a_refund(scene):
     """Nobody reloads a page: each screen learns of the others' steps by itself."""
     agency = Agency(scene.cluster, "board", 55, paymentSeconds=0)
     client, helper = Person(scene.cluster, "boardada", "Ada"), engage(agency)
-    with (
-        phone(scene, client, 55) as ada,
-        phone(scene, helper, 55) as ivo,
-        scene.visitor(agency.manager) as mia,
-    ):
+    with phone(scene, client, 55) as ada, phone(scene, helper, 55) as ivo, scene.visitor(agency.manager) as mia:
         mia.go(f"/dispatch/{agency.id}")
         mia.sees("Nothing needs attention")
         ivo.go("/associate")
@@ -86,9 +78,7 @@ def test_three_screens_agree_from_an_unanswered_booking_to_a_refund(scene):
             ivo.context.set_offline(True)
             ivo.page.get_by_role("button", name="Stop the work").click()
             ivo.page.locator("[data-pending-step]").wait_for()
-            assert client.get(order)["status"] == "started", (
-                "the step was sent without a signal"
-            )
+            assert client.get(order)["status"] == "started", "the step was sent without a signal"
             ivo.sees("You are at work")
             ada.sees("Ivo is at work")
             on_board(mia, "In progress", "At work")
@@ -100,18 +90,14 @@ def test_three_screens_agree_from_an_unanswered_booking_to_a_refund(scene):
             on_board(mia, "Needs attention", "$25.92", "Payment overdue")
             ada.sees("To pay $25.92")
             ivo.sees("To pay $25.92", "You earn $20.40")
-            assert ivo.page.locator("[href^='tel:']").count() == 0, (
-                "the number outlasts the work"
-            )
+            assert ivo.page.locator("[href^='tel:']").count() == 0, "the number outlasts the work"
         with step(8, "the client pays late, by card"):
             ada.page.locator("[name=source][value=card]").check()
             reach_card_page(ada, "^Pay")
             enter_card(ada, GOOD)
             for window in (ada, ivo):
                 appears(window, "$25.92 was paid by card")
-            assert "in cash" not in ivo.page.locator("main").inner_text(), (
-                "the helper is still asked for cash"
-            )
+            assert "in cash" not in ivo.page.locator("main").inner_text(), "the helper is still asked for cash"
             on_board(mia, "Recently finished", "$25.92", "Paid")
             mia.sees("Nothing needs attention")
         with step(9, "the manager refunds a quarter"):
@@ -135,14 +121,7 @@ def test_a_manager_serves_a_caller_and_pauses_the_service(scene):
         ivo.go("/associate")
         mia.go(f"/dispatch/{agency.id}")
         mia.follow("Request for a caller")
-        fill(
-            mia,
-            {
-                "Caller’s name": "Edna",
-                "Phone number (optional)": "+49 30 901820",
-                "Location": "57, 8.5",
-            },
-        )
+        fill(mia, {"Caller’s name": "Edna", "Phone number (optional)": "+49 30 901820", "Location": "57, 8.5"})
         mia.press("Enter the request")
         offer_to(mia, "Ivo")
         mia.press("Pause")
