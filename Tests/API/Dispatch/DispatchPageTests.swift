@@ -98,7 +98,7 @@ import Testing
             unserved.shows("No helper is available", "We asked one helper")
             let again = try await rita.follow("Ask again", on: unserved)
             expect(try again.form().fields["address"] == "9 Mill Lane" && !again.address.contains("Mill"))
-            expect(try await alan.open(again.address).status == 404)
+            expect(try await api.browser("mia").open(again.address).address == "/helpers")
             try await alan.open("/associate").shows("until you share your position")
             try await alan.take("position", on: "/associate", ["place": "47.001 8"]).shows("Waiting for an offer")
             try await alan.take("offline", on: "/associate").shows("You are offline")

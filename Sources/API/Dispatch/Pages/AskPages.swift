@@ -143,7 +143,8 @@ struct AskPages: PageGroup {
         let service = try await platform.dispatchServices.publicService(call.id("service")).record
         var form = call.form
         if let id = call.query["again"].flatMap({ DispatchRequestID($0) }) {
-            Self.suggest(try await platform.dispatchRequests.request(id, for: call.user()).request.details, in: &form)
+            let earlier = try await database.snapshot().dispatchRequest(id)?.record
+            if let earlier, try earlier.requester == call.user() { Self.suggest(earlier.details, in: &form) }
         }
         var unchecked = form
         let minutes = Self.minutes(&unchecked)

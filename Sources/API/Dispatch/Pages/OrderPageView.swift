@@ -203,6 +203,7 @@ struct OrderPageView: Sendable {
             return
         }
         let isOwn = view.role == .associate
+        let receipt = isDisputed ? tr("I have received the cash after all") : tr("I have received the cash")
         var form = form
         form.suggest(
             order.bill.tip > 0 ? MoneyText.plain(Money(order.bill.tip, order.bill.currency)) : nil,
@@ -213,7 +214,7 @@ struct OrderPageView: Sendable {
             total: money(order.bill.total - order.bill.tip),
             dues: money(order.bill.commission + order.bill.tax),
             isOwedByReader: isOwn || !hasTrustedSeller,
-            confirm: isOwn ? tr("I have received the cash") : "The cash was paid",
+            confirm: isOwn ? receipt : "The cash was paid",
             deny: isDisputed && !isOwn
                 ? "No cash was paid" : claim == .awaitingCash && isOwn ? tr("I did not receive it") : nil
         )

@@ -38,13 +38,19 @@ struct OrderStatusText: Sendable {
         case (.accepted, .associate): (tr("Go to \(requester)"), tr("Confirm your arrival when you get there."))
         case (.accepted, .requester): (tr("\(helper) is on the way"), tr("Give the code only when you have met."))
         case (.accepted, .manager): ("\(helper) is on the way", "\(requester) is waiting.")
+        case (.arrived, .associate) where view.order.details.isForCaller:
+            (tr("Ask \(requester) for the code"), tr("If they have no code, ask your manager to start the work."))
         case (.arrived, .associate):
             (tr("Ask \(requester) for the code"), tr("Entering the code starts the work and the timer."))
         case (.arrived, .requester): (tr("\(helper) has arrived"), tr("Give the code when the work should start."))
+        case (.arrived, .manager) where view.order.details.isForCaller:
+            ("\(helper) has arrived", "The work has not started yet.")
         case (.arrived, .manager): ("\(helper) has arrived", "The work starts when \(requester) gives the code.")
         case (_, .associate):
             (tr("You are at work"), tr("Stop when it is done. Time is rounded up to the next minute."))
         case (_, .requester): (tr("\(helper) is at work"), tr("Either of you can stop it when it is done."))
+        case (_, .manager) where view.order.details.isForCaller:
+            ("\(helper) is at work", "You or the helper can stop it when it is done.")
         case (_, .manager): ("\(helper) is at work", "Either of them can stop it when it is done. You can too.")
         }
     }
