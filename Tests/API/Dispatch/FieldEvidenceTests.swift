@@ -88,6 +88,21 @@ extension DispatchAPI {
         }
     }
 
+    @Test(arguments: [true, false])
+    func aLateStopChangesNothingAfterAnnouncedCashOrARemoval(isRemoved: Bool) async throws {
+        try await DispatchAPI.run { api in
+            let order = try await api.finishedOrder(api.service())
+            if isRemoved {
+                _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.mia)
+            } else {
+                try await api.post(order + "/payment", as: api.rita, #"{"source": {"type": "cash"}}"#)
+            }
+            expect(
+                try await api.post(order + "/stop", as: api.alan, api.stop(inSeconds: -300)).json["minutes"].int == 10
+            )
+        }
+    }
+
     @Test func aStopThatWaitedIsBilledUntilTheTapAndKeepsItsKey() async throws {
         try await DispatchAPI.run { api in
             let order = try await api.order(api.service()).order

@@ -133,8 +133,8 @@ struct OrderRoutes: RouteGroup {
             .orderStep(.stop),
             "Ends the work and bills it.",
             details: """
-                For either party, and for managers. `at` can only lower the bill, and does so until it is paid, even \
-                if the work was stopped meanwhile. A requester's `at` is ignored.
+                For either party, and for managers. `at` can only lower the bill. It does so even if the work was \
+                stopped meanwhile, until the bill is paid or cash is announced. A requester's `at` is ignored.
                 """,
             for: .users(foreign: 404),
             key: .optional,

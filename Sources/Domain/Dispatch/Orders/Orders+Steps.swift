@@ -25,7 +25,7 @@ extension Orders {
             let (role, isManager) = (access.role ?? .manager, access.isManager)
             var order = access.order
             let reportedEnd = step == .stop && role != .requester ? tappedAt : nil
-            let lowersBill = txn.level >= .managedOrders && reportedEnd.flatMap(order.lowerMinutes) != nil
+            let lowersBill = try await Self.lowersBill(of: order, endingAt: reportedEnd, as: role, txn)
             if try lowersBill || Self.isNew(step, for: order, as: role, isManager: isManager) {
                 if !isCodeChecked { try Self.checkUncountedCode(of: step, for: order, as: role) }
                 var editor = try await OrderEditor(order, context, in: txn)
@@ -37,6 +37,21 @@ extension Orders {
             if access.role == nil { order.details.erase() }
             return answer(try await txn.orderView(of: order, as: role))
         }
+    }
+
+    /// Returns whether a stop that arrives after the work has ended corrects the bill. Once cash may have changed
+    /// hands, a lower bill would only spare the associate its commission and tax.
+    private static func lowersBill(
+        of order: Order,
+        endingAt end: Instant?,
+        as role: Order.Role,
+        _ txn: Transaction
+    ) async throws -> Bool {
+        guard let end, txn.level >= .managedOrders, order.lowerMinutes(until: end) != nil,
+            order.billing.payment?.method != .cash
+        else { return false }
+        if role == .manager { return true }
+        return try await txn.engagement(of: order.associate, in: order.organization) != nil
     }
 
     /// - Returns: No role for an admin who has no part in the order, and may only waive it.

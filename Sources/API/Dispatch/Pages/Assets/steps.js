@@ -5,13 +5,14 @@
 
 import { sendPosition } from "./position.js";
 
-const STEPS = ["accept", "decline", "arrive", "start", "stop", "no-show", "cancel", "cash-received", "cash-missing"];
+const STEPS = ["accept", "decline", "confirm", "drop", "arrive", "start", "stop", "no-show", "cancel", "cash-received", "cash-missing"];
 const NEEDS_POSITION = ["arrive", "no-show"];
 const PREFIX = "pendingStep:", RETRY = 3000, TIMEOUT = 15000;
 
 const note = document.querySelector("[data-pending-step]");
 const notes = [note, ...document.querySelectorAll("[data-while-waiting]")];
-const formOf = (step, page) => page.querySelector(`[name=step][value="${step.fields.step}"]`)?.form;
+const formOf = (step, page) => Array.from(page.querySelectorAll(`[name=step][value="${step.fields.step}"]`), button => button.form)
+  .find(form => form.elements.request?.value === step.fields.request);
 const fieldsOf = step => ({ ...step.fields, waitedSeconds: Math.max(0, Math.floor((Date.now() - step.tappedAt) / 1000)) });
 let isPending = false;
 
