@@ -102,6 +102,18 @@ extension DispatchAPI {
         }
     }
 
+    @Test func anAssociateWhoSetsOutAfterTheBookedStartEarnsNoFee() async throws {
+        try await DispatchAPI.run { api in
+            let request = try await api.booking(api.service(), inMinutes: 1)
+            try await api.assign(request, to: api.alan)
+            try await api.pass(seconds: 120)
+            let order = try await api.confirm(request).json["orderId"].string ?? ""
+            try await api.pass(seconds: 300)
+            try await api.post(request + "/cancel", as: api.rita)
+            expect(try await api.status(of: "/v1/orders/" + order) == "cancelled")
+        }
+    }
+
     @Test func anAssignmentReplacesAutomaticOffers() async throws {
         try await DispatchAPI.run { api in
             let service = try await api.service()

@@ -119,6 +119,8 @@ extension DispatchRequestEditor {
             try await other.save()
         }
         let order = OrderID(try await context.services.ids.mint(at: [Home(namedBy: request.id)])[0])
+        // An associate who sets out after the booked start is late, whatever the order's `arriveBy`.
+        if let start = request.details.startsAt, now > start { request.terms = request.terms.withoutCancelFee }
         try take(.begin)
         try take(.accept)
         (request.order, request.assignment, request.missed) = (order, nil, [])
