@@ -18,7 +18,7 @@ extension Books {
     /// - Returns: The closing that covers the month.
     /// - Throws: `invalid`; `books-changed` if an offline gift or a deposit changed while the month was added up.
     package func close(monthOf day: CalendarDate, isEarly: Bool) async throws -> ClosedMonth {
-        try await close(through: day.lastOfMonth, isEarly: isEarly, asOf: currentSnapshot())
+        try await close(through: day.lastOfMonth, isEarly: isEarly, asOf: currentSnapshot(through: day))
     }
 
     /// A month can have more lines than a transaction may read. No ledger entry can appear below the snapshot, and the

@@ -13,6 +13,10 @@ package struct Books: Sendable {
         case days(from: CalendarDate?, to: CalendarDate?)
         /// The movements that led up to a payout of the platform, or of the gateway.
         case payout(String)
+
+        fileprivate var lastDay: CalendarDate? {
+            if case .days(let from, let to) = self { to ?? from?.lastOfMonth } else { nil }
+        }
     }
 
     package static let codeCharacters = 1...20
@@ -42,7 +46,7 @@ package struct Books: Sendable {
     // MARK: Periods
 
     package func summary(of selection: Selection) async throws -> BookSummary {
-        let snapshot = try await currentSnapshot()
+        let snapshot = try await currentSnapshot(through: selection.lastDay)
         let period = try await period(selection, snapshot)
         await period.storeHistories(in: services.database)
         return try await BookSummary(of: period)

@@ -31,11 +31,14 @@ extension CharitiesCapability {
 
 extension Books {
     /// Books the waiting orders first, so that the books do not depend on a reconciliation, which needs a gateway.
-    func currentSnapshot() async throws -> Snapshot {
+    ///
+    /// - Parameter lastDay: The last day that the caller reads, if known. A closed one needs no write.
+    func currentSnapshot(through lastDay: CalendarDate?) async throws -> Snapshot {
         var snapshot = try await snapshot()
         while services.database.level >= .orderMovements, try await snapshot.siteCharity() == organization {
             let (batch, hasMore) = try await snapshot.unbookedOrderMovements()
             if batch.isEmpty { break }
+            if let lastDay, let closed = try await snapshot.lastClosedDay(of: organization), lastDay <= closed { break }
             _ = try await services.database.transact {
                 try await CharitiesCapability.book(orders: batch, for: organization, in: $0)
             }

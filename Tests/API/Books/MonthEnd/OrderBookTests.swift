@@ -112,6 +112,9 @@ import Testing
             let closed = try await treasurer.everything(march)
 
             try await scene.upgrade()
+            expect(try await treasurer.everything(march) == closed)
+            // Reading a closed month has booked nothing.
+            expect(try await !treasurer.services.database.snapshot().unbookedOrderMovements().batch.isEmpty)
             let reclassified = [
                 "online": held, "unassigned": held, "fees": 6_000 - held, "commission": -2_250, "tax": -3_000,
                 "helpers": -250, "bank": -500,
