@@ -73,6 +73,7 @@ package enum DispatchCapability: NotificationProvider, SettingsProvider, Persona
         case "dispatch-request": "/helpers/requests/\(subject.id)"
         case "dispatch-services": "/dispatch/\(subject.id)/services"
         case "dispatch-associates": "/dispatch/\(subject.id)/helpers"
+        case "earnings": "/associate/money"
         case "offer", "engagement": "/associate"
         default: nil
         }

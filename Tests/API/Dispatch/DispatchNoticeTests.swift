@@ -27,7 +27,9 @@ import Testing
             try await api.post(order + "/refunds", as: api.mia, #"{"amount": 1000}"#)
             try await api.expectLatest("refund", of: api.rita, has: "will hand it back")
             try await api.expectLatest("order-refunded", of: holder, has: "Return 10.00 USD in cash", "by 1.50 USD")
-            if isManager { try await api.expectLatest("order-refunded", of: api.alan, has: "10.00 USD was refunded") }
+            if isManager {
+                try await api.expectLatest("order-refunded", of: api.alan, has: "confirmed the cash returns it")
+            }
             for user in [api.mia, holder] { expect(try await api.alerts(of: user) == []) }
         }
     }

@@ -90,6 +90,8 @@ struct EventContext {
 
     /// Returns a subject whose page the recipient may open.
     private func subject(for recipient: NoticeRow.Recipient) -> NoticeSubject {
+        // A guarantor may no longer be a manager.
+        if recipient == .guarantor, let user = user(.guarantor) { return NoticeSubject("earnings", user.rawValue) }
         if let order { return NoticeSubject("order", order.id.rawValue) }
         if let offer = event.offer { return NoticeSubject("offer", offer.rawValue) }
         if recipient == .associate { return NoticeSubject("engagement", organization.rawValue) }

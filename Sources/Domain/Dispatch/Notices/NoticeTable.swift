@@ -13,6 +13,7 @@ enum NoticeTable {
 
     private static func allRows(for context: EventContext) -> [Row] {
         let (request, order) = (context.request, context.order)
+        let isUnpaid = order?.status.isFinal == false
         let needsManagers = request?.status != .cancelled && !context.isBarred
         return switch context.event.kind {
         case .booked: [Row(.managers, ManagerNotices.booked, if: needsManagers)]
@@ -51,7 +52,16 @@ enum NoticeTable {
         case .overrun: [Row(.managers, ManagerNotices.overrun, if: order?.wasLeftRunning == true)]
         case .cashContested:
             [Row(.managers, ManagerNotices.cashDisputed, if: order?.billing.payment?.status == .disputed)]
-        case .overdue: [Row(.requester, MoneyNotices.reminder, if: order?.status.isFinal == false)]
+        case .overdue:
+            [
+                Row(.requester, MoneyNotices.reminder, if: isUnpaid),
+                Row(
+                    .managers,
+                    MoneyNotices.reminder,
+                    variant: "caller",
+                    if: isUnpaid && order?.details.isForCaller == true
+                ),
+            ]
         case .complaint: [Row(.managers, ManagerNotices.complaint)]
 
         case .engaged: [Row(.associate, EngagementNotices.engaged, if: context.isEngaged && !context.isBarred)]
@@ -69,7 +79,9 @@ enum NoticeTable {
             Row(.associate, OrderNotices.bill, .includesActor, .omitsMail, if: !isFree),
         ]
         let closing = !isFree ? nil : order.outcome == .noShow ? "missed" : "free"
-        let holdsCash = order.billing.payment?.method == .cash && order.billing.cashGuarantor == nil
+        let cash =
+            order.billing.payment?.method != .cash ? nil : order.billing.cashGuarantor == nil ? "cash" : "guaranteed"
+        let isCashImputed = cash == "cash" && change.actor != order.associate
         let isUndone = (context.event.reversal?.amount ?? 0) < 0
         return switch change.event {
         case .accepted: [Row(.requester, OrderNotices.accepted)]
@@ -93,11 +105,11 @@ enum NoticeTable {
         case .paid, .paymentSucceeded, .waived:
             [
                 Row(.requester, OrderNotices.closed, .includesActor, variant: closing),
-                Row(.associate, OrderNotices.closed, .includesActor, variant: closing),
+                Row(.associate, OrderNotices.closed, .includesActor, variant: isCashImputed ? "cash" : closing),
             ]
         case .refunded:
             [
-                Row(.associate, MoneyNotices.refunded, variant: holdsCash ? "cash" : nil),
+                Row(.associate, MoneyNotices.refunded, variant: cash),
                 Row(.guarantor, MoneyNotices.refunded, variant: "cash"),
                 Row(.managers, MoneyNotices.sellerRefunded),
             ]

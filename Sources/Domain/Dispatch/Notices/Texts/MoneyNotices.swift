@@ -29,6 +29,28 @@ enum MoneyNotices {
         ]
     )
     .exempt(.recipient)
+    .adding(
+        variant: "caller",
+        [
+            .english: .linked(
+                "{amount} is still unpaid: {service}",
+                "The caller gets no reminder. Confirm their cash, or waive the bill."
+            ),
+            .german: .linked(
+                "{amount} sind noch offen: {service}",
+                "Wer angerufen hat, erhält keine Erinnerung. Bestätigen Sie die Barzahlung, oder erlassen Sie "
+                    + "den Betrag."
+            ),
+            .spanish: .linked(
+                "Quedan {amount} por pagar: {service}",
+                "Quien llamó no recibe recordatorios. Confirme su pago en efectivo o condone la cuenta."
+            ),
+            .french: .linked(
+                "{amount} restent à payer : {service}",
+                "La personne qui a appelé ne reçoit pas de rappel. Confirmez ses espèces ou renoncez au montant."
+            ),
+        ]
+    )
 
     static let refunded = Notice(
         206,
@@ -76,6 +98,28 @@ enum MoneyNotices {
                 "Rendez {amount} en espèces : {service}",
                 "L'organisation a remboursé des espèces que vous détenez. Convenez avec elle de leur remise au "
                     + "client. Votre solde varie de {change}."
+            ),
+        ]
+    )
+    .adding(
+        variant: "guaranteed",
+        [
+            .english: .linked(
+                "{amount} was refunded: {service}",
+                "The manager who confirmed the cash returns it. If you hold the money, contact them."
+            ),
+            .german: .linked(
+                "{amount} wurden erstattet: {service}",
+                "Wer die Barzahlung bestätigt hat, gibt das Geld zurück. Liegt es bei Ihnen, melden Sie sich bei"
+                    + " der Organisation."
+            ),
+            .spanish: .linked(
+                "Se han reembolsado {amount}: {service}",
+                "Los devuelve el responsable que confirmó el efectivo. Si tiene usted el dinero, avísele."
+            ),
+            .french: .linked(
+                "{amount} ont été remboursés : {service}",
+                "Le responsable qui a confirmé les espèces les rend. Si vous les détenez, contactez-le."
             ),
         ]
     )

@@ -313,6 +313,31 @@ enum OrderNotices {
             ),
         ]
     )
+    .adding(
+        variant: "cash",
+        [
+            .english: .linked(
+                "The order is closed: {service}",
+                "A manager has recorded that you received {amount} in cash. Its commission and tax are taken "
+                    + "from your balance."
+            ),
+            .german: .linked(
+                "Der Auftrag ist abgeschlossen: {service}",
+                "Die Organisation hat vermerkt, dass Sie {amount} in bar erhalten haben. Provision und Steuer "
+                    + "gehen von Ihrem Saldo ab."
+            ),
+            .spanish: .linked(
+                "El pedido está cerrado: {service}",
+                "La organización ha anotado que recibió {amount} en efectivo. La comisión y el impuesto se "
+                    + "descuentan de su saldo."
+            ),
+            .french: .linked(
+                "La commande est clôturée : {service}",
+                "L'organisation a noté que vous avez reçu {amount} en espèces. La commission et la taxe sont "
+                    + "déduites de votre solde."
+            ),
+        ]
+    )
 
     private static let reasons: [String: [Language: String]] = [
         Order.Event.stopped.name: [
