@@ -97,7 +97,7 @@ clean-data: ## delete the local cluster's data and keys
 local-cluster: # test the script that starts and stops the local cluster
 	Tests/EndToEnd/LocalCluster/run.sh
 
-demo: programs ## start them with sample causes and a stream of donations
+demo: programs ## start them with sample data, a stream of donations and a simulated helper
 	@cluster/demo/demo.py run $(OPTIONS)
 
 demo-failover: ## kill a node of the demo, and report the effect on donors

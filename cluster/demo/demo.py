@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Shows Gala at work on the local cluster: causes, events, and a steady stream of gifts.
 
-  run        starts the cluster if needed, creates the demo data on first use, and simulates donations and ticket
-             sales until Ctrl-C. Stops the cluster afterwards if it started it
+  run        starts the cluster if needed, creates the demo data on first use, and simulates donations, ticket
+             sales and a helper until Ctrl-C. Stops the cluster afterwards if it started it
   failover   kills the node that leads the most partitions under load, reports the impact, and restarts it
 
 Both can be repeated. Everything is under var/, as for `make run`; `make clean-data` deletes it.
@@ -26,6 +26,7 @@ import time
 import urllib.parse
 
 from sampling import Demo
+from simulated_helper import SimulatedHelper
 
 PLACE = pathlib.Path(__file__).resolve().parent
 ROOT = PLACE.parent.parent
@@ -33,6 +34,11 @@ NODES = (1, 2, 3)
 PORTS = {node: 7000 + node for node in NODES}
 PASSWORD = "correct horse battery"
 ORGANIZER = "demo-organizer"
+# The page that introduces each system, by its label. The samples' other pages are printed with --all-links.
+SYSTEMS = {
+    "donations": "a cause", "tickets": "an event", "wallet": "wallet", "meetings": "meeting", "support": "support",
+    "dispatch": "ask for help", "books": "the books", "reports": "reports", "API": "API",
+}
 
 
 class Trouble(Exception):
@@ -197,9 +203,19 @@ class Crowd:
     def start(self, pause):
         """Everybody waits for `pause` seconds between gifts, more or less."""
         for donor in self.donors:
-            thread = threading.Thread(target=self.live, args=(donor, pause), daemon=True)
-            self.threads.append(thread)
-            thread.start()
+            self.spawn(self.live, donor, pause)
+
+    def spawn(self, activity, *arguments):
+        """Runs an activity in a thread. Its failure ends the demo."""
+        def run():
+            try:
+                activity(*arguments)
+            except Trouble as trouble:
+                self.trouble = trouble
+                self.is_over.set()
+
+        self.threads.append(threading.Thread(target=run, daemon=True))
+        self.threads[-1].start()
 
     def end(self):
         self.is_over.set()
@@ -220,13 +236,9 @@ class Crowd:
     def live(self, donor, pause):
         # Not all at once.
         self.is_over.wait(random.uniform(0, pause))
-        try:
-            while not self.is_over.is_set():
-                self.buy(donor) if random.random() < 0.05 else self.give(donor)
-                self.is_over.wait(random.expovariate(1 / pause))
-        except Trouble as trouble:
-            self.trouble = trouble
-            self.is_over.set()
+        while not self.is_over.is_set():
+            self.buy(donor) if random.random() < 0.05 else self.give(donor)
+            self.is_over.wait(random.expovariate(1 / pause))
 
     def give(self, donor):
         samples = self.scene.samples
@@ -267,7 +279,7 @@ class Crowd:
 
 def page(paths):
     """The first of these that the node shows."""
-    return f"http://127.0.0.1:{PORTS[1]}" + next((path for path in paths if request(1, "GET", path)[0] == 200), paths[-1])
+    return next((path for path in paths if request(1, "GET", path)[0] == 200), paths[-1])
 
 
 def administrator():
@@ -278,17 +290,36 @@ def administrator():
     return Person(account["username"], account["password"])
 
 
-def add_samples(scene, crowd):
-    """Runs the modules `sample_*.py`, and returns a line for each page that they name."""
-    demo = Demo(scene.organizer, administrator(), crowd.donors, scene.organization, scene.causes, scene.events)
+def cast(crowd):
+    scene = crowd.scene
+    return Demo(scene.organizer, administrator(), crowd.donors, scene.organization, scene.causes, scene.events)
+
+
+def add_samples(demo):
+    """Runs the modules `sample_*.py`, and returns the pages that each names."""
     if demo.admin:
         # Without approval, the samples' invitations would use up the organizer's mail quota.
         demo.admin.post(f"/v1/organizations/{demo.organization}/approve", {})
-    lines = []
-    for file in sorted(PLACE.glob("sample_*.py")):
-        for label, path in importlib.import_module(file.stem).create(demo).items():
-            lines.append(f"  {label:<12} http://127.0.0.1:{PORTS[1]}{path}")
-    return "\n".join(lines)
+    names = sorted(file.stem for file in PLACE.glob("sample_*.py"))
+    return {name.removeprefix("sample_").replace("_", " "): importlib.import_module(name).create(demo) for name in names}
+
+
+def links(demo, samples, shows_all):
+    """Returns a line for each system, and optionally the pages of each sample."""
+    def lines(pages):
+        return "".join(f"  {label:<12} http://127.0.0.1:{PORTS[1]}{path}\n" for label, path in pages.items())
+
+    cause, event = demo.causes[0], demo.events[0]
+    known = collections.ChainMap({
+        "a cause": page([f"/causes/{cause}", f"/v1/events/{cause}/totals"]),
+        "an event": page([f"/events/{event}", f"/v1/events/{event}/availability"]),
+        "wallet": "/me/wallet", "API": "/docs",
+    }, *samples.values())
+    text = lines({"start page": page(["/", "/v1/events?status=open"])})
+    text += lines({system: known[label] for system, label in SYSTEMS.items()})
+    if not shows_all:
+        return text + "  more pages   make demo OPTIONS=--all-links\n"
+    return text + "".join(f"\n{name.capitalize()}\n{lines(pages)}" for name, pages in samples.items())
 
 
 def local(*arguments):
@@ -297,7 +328,7 @@ def local(*arguments):
         raise Trouble(f"the local cluster failed to {arguments[0]}:\n{result.stderr}")
 
 
-def show(pause):
+def show(pause, shows_all_links):
     """The demo itself."""
     is_ours = not any(is_ready(node) for node in NODES)
     # A second Ctrl-C must not keep the cluster from ending.
@@ -309,12 +340,11 @@ def show(pause):
         print("Creating causes and events …", flush=True)
         scene = Scene(json.loads((PLACE / "samples.json").read_text()))
         crowd = Crowd(scene)
-        cause, event = scene.causes[0], scene.events[0]
+        demo = cast(crowd)
+        samples = add_samples(demo)
+        crowd.spawn(SimulatedHelper(demo).run, crowd.is_over)
         print(f"""
-  start page   {page(["/", "/v1/events?status=open"])}
-  a cause      {page([f"/causes/{cause}", f"/v1/events/{cause}/totals"])}
-  an event     {page([f"/events/{event}", f"/v1/events/{event}/availability"])}
-{add_samples(scene, crowd)}
+{links(demo, samples, shows_all_links)}
   sign in      as {ORGANIZER}, or as demo-donor-1 to demo-donor-{len(crowd.donors)}; password: {PASSWORD}
   admin        the user name and password are in var/admin.json
   mails        http://127.0.0.1:7201/outbox
@@ -419,9 +449,10 @@ def main():
     parser.add_argument("what", choices=("run", "failover"))
     parser.add_argument("--pause", type=float, default=6, help="seconds between the gifts of a donor (default: 6)")
     parser.add_argument("--seconds", type=float, default=5, help="time to observe before and after the kill (default: 5)")
+    parser.add_argument("--all-links", action="store_true", help="print the pages of every sample")
     options = parser.parse_args()
     try:
-        show(options.pause) if options.what == "run" else fail_over(options.seconds)
+        show(options.pause, options.all_links) if options.what == "run" else fail_over(options.seconds)
     except Trouble as trouble:
         sys.exit(f"demo: {trouble}")
 

@@ -1,6 +1,6 @@
-"""Two services, a helper, a promo code, and one order that is paid and rated.
+"""Two services, two helpers, a promo code, and one order that is paid and rated.
 
-The second zone covers the whole earth, so that the browser's own location works wherever the demo runs.
+The second zone and the search cover the whole earth, so that the browser's own location works wherever the demo runs.
 """
 
 import datetime
@@ -8,11 +8,13 @@ import sys
 import time
 
 from sampling import JSON, Demo, User
+from simulated_helper import SimulatedHelper
 
 PLACE = {"latitude": 47.3769, "longitude": 8.5417}
+EARTH_METERS = 20_100_000
 ZONES = [
     {"name": "Zurich", **PLACE, "radiusMeters": 15_000},
-    {"name": "Anywhere else", **PLACE, "radiusMeters": 20_100_000, "surcharge": 500},
+    {"name": "Anywhere else", **PLACE, "radiusMeters": EARTH_METERS, "surcharge": 500},
 ]
 TERMS = {"currency": "USD", "zones": ZONES, "taxBasisPoints": 800, "cancelFee": 500, "minimumMinutes": 15}
 SERVICES: list[JSON] = [
@@ -36,10 +38,14 @@ def wait_for_offer(helper: User) -> str:
     sys.exit("demo: the helper got no offer within a minute")
 
 
-def serve_one_order(service: str, requester: User, helper: User) -> None:
+def go_online(helper: User, place: JSON) -> None:
     now = datetime.datetime.now(datetime.UTC).isoformat(timespec="milliseconds")
-    put(helper, "/v1/users/me/position", {**PLACE, "accuracyMeters": 10, "at": now})
+    put(helper, "/v1/users/me/position", {**place, "accuracyMeters": 10, "at": now})
     put(helper, "/v1/associates/me/shift", {"online": True})
+
+
+def serve_one_order(service: str, requester: User, helper: User) -> None:
+    go_online(helper, PLACE)
     details = {"address": "9 Mill Lane", "note": "Twelve folding tables, one flight of stairs.", "minutes": 15}
     requester.post("/v1/dispatch/requests", {"serviceId": service, "place": PLACE, **details})
     order = "/v1/orders/" + helper.post(f"/v1/offers/{wait_for_offer(helper)}/accept", {})["id"]
@@ -60,11 +66,17 @@ def create(demo: Demo) -> dict[str, str]:
         services = [demo.organizer.post(f"{organization}/services", service)["id"] for service in SERVICES]
         put(demo.organizer, f"{organization}/associates/{helper.id}", {"skills": ["lifting"]})
         serve_one_order(services[0], requester, helper)
+    # These also apply to the data of an earlier demo.
+    put(demo.organizer, f"{organization}/associates/{SimulatedHelper(demo).user.id}", {"skills": ["lifting"]})
+    for service in demo.organizer.items(f"{organization}/services"):
+        if service["searchMeters"] != EARTH_METERS and any(service["name"] == each["name"] for each in SERVICES):
+            demo.organizer.patch(f"{organization}/services/{service['id']}", {"searchMeters": EARTH_METERS})
     if demo.admin and not demo.admin.items("/v1/dispatch/promo-codes"):
         code = {"code": "HELLO", "currency": "USD", "percentOff": 10, "maxDiscount": 500, "budget": 50_000}
         demo.admin.post("/v1/dispatch/promo-codes", code)
+    place = f"{PLACE['latitude']},{PLACE['longitude']}"
     return {
-        "ask for help": f"/helpers?place={PLACE['latitude']},{PLACE['longitude']}",
+        "ask for help": f"/helpers?place={place}   (as {requester.username}; a simulated helper comes)",
         "be a helper": f"/associate   (as {helper.username}, in a private window)",
-        "orders": f"/dispatch/{demo.organization}/orders",
+        "the board": f"/dispatch/{demo.organization}/board",
     }
