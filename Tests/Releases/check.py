@@ -19,6 +19,7 @@ from promises import (
     backups,
     books,
     closed,
+    dispatch_jobs,
     homes,
     libraries,
     openapi,
@@ -127,6 +128,11 @@ def check_imports(folder, player):
     return report(folder, "imports", breaks), compared
 
 
+def check_jobs(folder, player):
+    breaks, compared = yield from dispatch_jobs.breaks(player)
+    return report(folder, "jobs", breaks), compared
+
+
 def check_closed(folder, player):
     breaks, compared = yield from closed.breaks(folder, player)
     return report(folder, "closed", breaks), compared
@@ -200,6 +206,7 @@ SHARED = {
     "imports": (check_imports, "start.json"),
     "orders": (check_orders, closed.FILE),
     "closed": (check_closed, closed.FILE),
+    "jobs": (check_jobs, "start.json"),
     "site": (check_site, "tables.json"),
 }
 CHECKS = SEPARATE | SHARED
@@ -218,6 +225,8 @@ def applies(folder, name):
         return folder.start.get("sameWhenFinalized", False)
     if name == "orders":
         return folder.path.name == order_books.RELEASE
+    if name == "jobs":
+        return folder.path.name == dispatch_jobs.RELEASE
     if name == "imports":
         return folder.path.name in reimports.RELEASES
     # Only a record of additions has a continuous backup, and its books need no backfill.

@@ -34,6 +34,8 @@ def await_shift(helper, is_online):
 def test_one_window_shows_a_whole_order(demo, browser):
     await_shift(demo.helper, True)
     visitor, client = browser.visitor(), demo.cast.donors[0]
+    # Each stage lasts up to 20 seconds by design.
+    visitor.page.set_default_timeout(60_000)
     visitor.go(demo.links["ask for help"].split()[0])
     visitor.sees("min away")
     visitor.follow("Carry and lift")
@@ -44,7 +46,6 @@ def test_one_window_shows_a_whole_order(demo, browser):
     wait_for_heading(visitor, "is on the way")
     for text in ("m south of the location", "is at the location"):
         visitor.page.locator("main").get_by_text(text).locator("visible=true").first.wait_for()
-    visitor.page.set_default_timeout(60_000)
     for heading in ("has arrived", "is at work", "15 min of help"):
         wait_for_heading(visitor, heading)
     visitor.page.locator("[name=source][value=cash]").check()
