@@ -18,6 +18,7 @@ struct CreatedKeyPages: Sendable {
         let standing: String
         let rows: [ConsoleAPIKeyPages.Row]
         let hasRows: Bool
+        let wereRevoked: Bool
         let userPage: String
     }
 
@@ -45,6 +46,7 @@ struct CreatedKeyPages: Sendable {
             standing: standing,
             rows: rows,
             hasRows: !rows.isEmpty,
+            wereRevoked: call.request.isRead && call.query["revoked"] != nil,
             userPage: user == nil ? "/console/personal-data/\(id)" : "/console/moderation/users/\(id)"
         )
         return PageReply.page("console-created-keys", view, title: "API keys of \(view.creator)").uncached
@@ -57,6 +59,6 @@ struct CreatedKeyPages: Sendable {
         for key in try await remaining(call) where call.form.isTicked("key-\(key.id)") {
             try await keys.revoke(key.id, call.actor())
         }
-        return .redirect("/console/moderation/users/\(try call.id("user", as: UserID.self))/api-keys")
+        return .redirect("/console/moderation/users/\(try call.id("user", as: UserID.self))/api-keys?revoked")
     }
 }

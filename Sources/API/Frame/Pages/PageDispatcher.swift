@@ -338,7 +338,7 @@ package struct PageDispatcher: Sendable {
     private func response(_ reply: PageReply, _ call: PageCall) async -> Response {
         var response: Response
         switch reply.kind {
-        case .content(let content): response = await page(content, call)
+        case .content(let content): response = await page(content, call, signedInAs: reply.signedInName)
         case .redirect(let address):
             response = Response(status: .seeOther, headers: [.location: address, .cacheControl: "no-store"])
         case .feed(let feed):
@@ -358,7 +358,7 @@ package struct PageDispatcher: Sendable {
         return response
     }
 
-    private func page(_ content: PageContent, _ call: PageCall) async -> Response {
+    private func page(_ content: PageContent, _ call: PageCall, signedInAs name: String?) async -> Response {
         // Other visitors get a shared page too, so its links must not repeat this one's query.
         let query = call.request.isRead && content.didRender == nil ? call.request.uri.query : nil
         let returnPath = call.request.uri.path + (query.map { "?" + $0 } ?? "")
@@ -371,7 +371,8 @@ package struct PageDispatcher: Sendable {
             feed: content.feed,
             assets: PageAssets.root,
             form: content.form ?? call.form,
-            viewer: call.visitor.caller.map { .init(name: call.visitor.name, isAdmin: $0.role == .admin) },
+            viewer: call.visitor.caller.map { .init(name: call.visitor.name, isAdmin: $0.role == .admin) }
+                ?? name.map { .init(name: $0, isAdmin: false) },
             signIn: returnPath.hasPrefix("/sign-") || returnPath == "/"
                 ? "/sign-in" : "/sign-in?next=" + URLText.encoded(returnPath),
             brand: PageBrand(scope.site, host: scope.host),

@@ -20,6 +20,8 @@ package struct PageReply: Sendable {
     package var cookie: Visitor.CookieChange
     /// Header fields that replace the usual ones.
     var headers = HTTPFields()
+    /// The name of the user whom this reply signs in, for the header of its page.
+    var signedInName: String?
 
     package init(kind: Kind, cookie: Visitor.CookieChange = .keep) {
         self.cookie = cookie

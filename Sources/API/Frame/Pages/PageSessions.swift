@@ -155,6 +155,7 @@ package struct PageSessions: Sendable {
         let (cookie, visitor) = try await start(session, as: username)
         var reply = makeReply(visitor)
         reply.cookie = cookie
+        reply.signedInName = visitor.name
         if let token = session.deviceToken {
             let tokens = ([token] + deviceTokens(in: request).filter { $0 != token }).prefix(Self.maxDeviceTokens)
             reply.headers[.setCookie] =

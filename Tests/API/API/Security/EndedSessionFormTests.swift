@@ -23,6 +23,7 @@ import Testing
             if let code = scene.code(of: olga) {
                 page = try await browser.send(page.form("/sign-in/code"), ["code": code])
             }
+            #expect(page.html.contains(#"class="account" href="/me""#))
             let repeated = try page.form(path)
             #expect(repeated.fields["text"] == text && repeated.fields["attempt"] == letter.fields["attempt"])
             let sent = try await browser.send(repeated)

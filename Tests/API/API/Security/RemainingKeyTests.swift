@@ -64,7 +64,10 @@ import Testing
             let page = try await browser.send(form, ["step": step, "confirm": "on"])
             #expect(page.text.contains("deploy") && page.text.contains("Namespace shop") && !page.text.contains("Sync"))
             expect(try await browser.send(page.form()).status == 422)
-            for _ in 0..<2 { expect(try await browser.send(page.form(), ["key-\(keys[0])": "on"]).status == 200) }
+            for _ in 0..<2 {
+                let result = try await browser.send(page.form(), ["key-\(keys[0])": "on"])
+                #expect(result.status == 200 && result.text.contains("are revoked"))
+            }
             expect(try await Self.listed(scene, of: ada.user) == [keys[1]])
         }
     }
