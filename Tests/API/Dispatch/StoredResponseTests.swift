@@ -1,9 +1,10 @@
 import Domain
 import HTTPTypes
+import KVStore
+import ModelStore
 import TestAssertions
 import Testing
 
-@testable import APIDispatch
 @testable import APIKit
 @testable import APIPlatform
 @testable import APITestSupport
@@ -17,7 +18,7 @@ private struct Sent {
     let key: RequestKey
     let response: String
 
-    /// Checks that an immediate replay is identical, and that the store holds no personal data of the response.
+    /// Checks that an immediate replay is identical, and that only level 6 stores personal data.
     init(_ api: DispatchAPI, _ path: String, as user: TestUser, _ body: String? = nil) async throws {
         let first = try await api.post(path, as: user, body, key: "once")
         try #require(first.status < 300, "\(first.text)")
@@ -26,7 +27,8 @@ private struct Sent {
         for text in try await replays() { #expect(text.contains(first.text), "\(path)") }
         let outcome = try await api.server.platform.requests.outcome(caller: key.caller, route: key.route, key: "once")
         guard case .concluded(.answered(let stored)) = outcome else { throw DomainError.notFound }
-        #expect(!isPersonal(String(decoding: stored.content, as: UTF8.self)), "\(path)")
+        let text = String(decoding: stored.content, as: UTF8.self)
+        #expect(api.server.backend.level == 6 ? text == first.text : !isPersonal(text), "\(path)")
     }
 
     func replays() async throws -> [String] {
@@ -60,15 +62,16 @@ private func isPersonal(_ text: String) -> Bool { hasDetails(text) || text.conta
             for request in sent { expect(try await !request.replays().contains(where: hasDetails), "\(request.path)") }
             _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.mia)
             for request in sent { expect(try await !request.replays().contains(where: isPersonal), "\(request.path)") }
+        }
+    }
 
-            // Earlier releases stored the whole response.
-            let old = try await DispatchResponses.disclosing(
-                RecordedResponse(status: 200, content: Array(sent[0].response.utf8)),
-                of: sent[0].key.route,
-                to: Actor(user: sent[0].key.caller, roles: []),
-                api.server.platform
-            )
-            #expect(!isPersonal(String(decoding: old.content, as: UTF8.self)))
+    @Test func aResponseOfLevelSixIsStoredWholeAndFilteredInItsReplay() async throws {
+        try await DispatchAPI.run { api in
+            api.server.backend.level = 6
+            let request = try await api.request(api.service(), #", "note": "Zebra""#)
+            let sent = try await Sent(api, api.offer(to: api.alan) + "/accept", as: api.alan)
+            try await api.post(request + "/cancel", as: api.rita)
+            expect(try await !sent.replays().contains(where: hasDetails))
         }
     }
 

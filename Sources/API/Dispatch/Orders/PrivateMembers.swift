@@ -3,7 +3,12 @@ internal import APIPlatform
 internal import KVStore
 internal import NIOCore
 
-/// The members of a response that are never stored under an idempotency key.
+extension FeatureLevel {
+    /// Every node fills the placeholders of a stored response. An earlier one would replay them as they are.
+    fileprivate static let privateMembers: FeatureLevel = 7
+}
+
+/// The members of a response that are not stored under an idempotency key.
 ///
 /// A stored response outlives its caller's access, and the erasure of the other people in it. It therefore holds
 /// placeholders, and a replay gets the values that its caller may read at that time. The same step overwrites the
@@ -29,10 +34,11 @@ struct PrivateMembers<View: Sendable>: Sendable {
         storing record: @escaping (View) -> RecordedResponse,
         _ operation: (_ answer: @escaping (View) -> RecordedResponse) async throws -> IdempotentResult
     ) async throws -> IdempotentResult {
+        let storesPlaceholders = platform.services.database.level >= .privateMembers
         var view: View?
         let result = try await operation { answered in
             view = answered
-            return record(answered)
+            return storesPlaceholders ? record(answered) : filling(record(answered), from: answered)
         }
         guard case .answered(let stored) = result.conclusion else { return result }
         if result.isReplay || view == nil {
