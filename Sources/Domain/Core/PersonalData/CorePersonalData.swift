@@ -9,12 +9,11 @@ package enum CorePersonalData {
     ]
 
     /// The paths whose results concern only the caller, with `*` for an id. The result of any other request may hold a
-    /// secret, or other people's data that the caller may no longer read.
+    /// secret such as a ticket's code, or other people's data that the caller may no longer read.
     private static let personalPaths: Set<String> = [
         "/v1/wallet/top-ups", "/v1/donations", "/v1/recurring-gifts", "/v1/recurring-gifts/*/card",
-        "/v1/reservations", "/v1/reservations/*/payment", "/v1/events/*/waitlist", "/v1/tickets/*/transfer",
         "/v1/reservations/*/commitments/payment", "/v1/promisers/*/commitments/payment",
-        "/v1/dispatch/requests", "/v1/orders/*/payment", "/v1/associates/me/payouts", "/v1/associates/me/repayments",
+        "/v1/events/*/waitlist", "/v1/associates/me/payouts", "/v1/associates/me/repayments",
         "/v1/organizations", "/v1/users/me/memberships", "/v1/events", "/v1/attachments", "/v1/support/cases",
     ]
 

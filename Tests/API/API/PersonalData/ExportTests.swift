@@ -27,7 +27,9 @@ import Testing
                 #expect(export[section].array?.isEmpty == false, "\(section)")
             }
             #expect(export["donations"].array?.contains { $0["id"].string == history.anonymous } == true)
-            for secret in ["$scrypt$", "#token=", "amelie@", "berta@"] { #expect(!answer.text.contains(secret)) }
+            for secret in ["$scrypt$", "#token=", "amelie@", "berta@", "shortCode"] {
+                #expect(!answer.text.contains(secret))
+            }
         }
     }
 
