@@ -19,6 +19,8 @@ struct Placement {
     private var wanted: [Wanted] = []
     /// Each peer's last reported state, and the tick at which it arrived. Never iterated.
     private var states: [NodeID: (state: NodeState, tick: Int)] = [:]
+    /// Each peer's last reported usage, which outlives a missed poll. Never iterated.
+    private(set) var lastUsages: [NodeID: NodeUsage] = [:]
     private var lastPollTick: Int?
     private var balance: LeaderBalance
     private let freshTicks: Int
@@ -69,6 +71,7 @@ struct Placement {
     /// Records a peer's state, or clears it if `state` is nil.
     mutating func note(_ state: NodeState?, of node: NodeID, at tick: Int) {
         states[node] = state.map { ($0, tick) }
+        if let state { lastUsages[node] = state.usage }
     }
 
     func state(of node: NodeID, at tick: Int) -> NodeState? {

@@ -108,6 +108,15 @@ import Testing
         expect(try nodes.commit(domain) == nil)
     }
 
+    @Test func aShortFollowerThatMissesAPollStillCounts() throws {
+        leave(kibibytes: 1_000, on: [3])
+        let (loop, follower) = (nodes.loops[0], nodes.loops[2].node)
+        let allowedBytes = try #require(loop.copySpace(of: follower)).allowedBytes
+        loop.placement.note(nil, of: follower, at: loop.ticks)
+        #expect(loop.copySpace(of: follower)?.allowedBytes == allowedBytes)
+        #expect(loop.unmeasuredCopyShare == 0)
+    }
+
     @Test func aRestartedClusterMeasuresItsDisksFirst() throws {
         let deletes = try fill(30)
         leave(kibibytes: 1_000)

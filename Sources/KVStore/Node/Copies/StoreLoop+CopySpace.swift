@@ -2,13 +2,17 @@ internal import Raft
 
 /// This node's view of the ``CopySpace`` of all nodes.
 extension StoreLoop {
-    /// Returns nil for a node that has not measured or reported its disk, which counts as having space.
+    /// Returns nil for a node that is silent or has not measured or reported its disk, which counts as having space.
     func copySpace(of other: NodeID) -> CopySpace? {
-        guard let freeBytes = freeBytes(of: other) else { return nil }
         guard other == node else {
+            // A peer that is too busy to respond to a poll still applies entries.
+            guard state(of: other) != nil || !store.silentNodes.contains(other),
+                let usage = placement.lastUsages[other], let freeBytes = usage.freeBytes
+            else { return nil }
             // Earlier releases report only their free space.
-            return state(of: other)?.usage?.copySpace ?? CopySpace(allowedBytes: freeBytes - options.spentDiskBytes)
+            return usage.copySpace ?? CopySpace(allowedBytes: freeBytes - options.spentDiskBytes)
         }
+        if sizes.freeBytes == nil { return nil }
         return CopySpace(
             allowedBytes: store.reserveEnd - store.versionBytes,
             reservedBytes: transactions.copies.reservedBytes
