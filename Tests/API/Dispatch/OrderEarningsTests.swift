@@ -110,7 +110,9 @@ import Testing
             try await api.request(api.service(), by: api.mia, #", "callerName": "Edith Marsh""#)
             let accepted = try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan)
             let order = "/v1/orders/" + (try #require(accepted.json["id"].string))
-            for step in ["/arrive", "/start", "/stop"] { try await api.post(order + step, as: api.mia, "{}") }
+            let code = #"{"code": "\#(try await api.get(order, as: api.mia).json["code"].string ?? "")"}"#
+            for step in ["/arrive", "/start"] { try await api.post(order + step, as: api.mia, code) }
+            try await api.post(order + "/stop", as: api.mia)
             expect(try await api.post(order + "/cash", as: api.alan, Self.received).status == 200)
             let refund = try await api.post(order + "/refunds", as: api.mia).json
             #expect(refund["creditNote"]["buyer"]["name"].string == "Edith Marsh")

@@ -29,7 +29,7 @@ import Testing
         let booked = [LedgerAccount.Platform.tax, .commission].map { account in
             "\(balances.first { $0.account == account }?.money.amount ?? 0)"
         }
-        let sums = try await world.lines("select sum(netTax), sum(netCommission) from orders")
+        let sums = try await world.lines("select sum(netTax), sum(netCommission) from orders where currency = 'USD'")
         #expect(sums.map { $0.replacing(".", with: "") } == [booked.joined(separator: "|")])
     }
 

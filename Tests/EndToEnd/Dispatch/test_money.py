@@ -4,7 +4,7 @@ Wallet, cash, each test card, the hosted page and a bank's confirmation; refunds
 won and lost disputes; a payout and a repayment. Then it checks that:
 
   - the associate's balance is what the orders, credit notes and chargebacks add up to;
-  - the report of orders has the totals of the invoices, and pdftotext finds an invoice's text;
+  - the report of orders has the totals and the net tax of the invoices, and pdftotext finds an invoice's text;
   - `galactl ledger reconcile` and `galactl verify` find nothing.
 """
 
@@ -155,6 +155,11 @@ def check_books(scene):
     reported = {row["invoice"]: row["amount"] for row in rows if row["amount"] is not None}
     issued = {each["number"]: each["bill"]["total"] for each in invoices if each["kind"] == "invoice"}
     assert reported == issued, f"the report has {reported}, and the invoices are {issued}"
+    tax = sum(each["bill"]["tax"] * (1 if each["kind"] == "invoice" else -1) for each in invoices)
+    # The lost dispute has no credit note.
+    assert sum(row["netTax"] or 0 for row in rows) == tax - TAX, f"the documents have {tax} of tax, unlike {rows}"
+    entries = scene.associate.items("/v1/associates/me/entries")
+    assert sum(entry["amount"] for entry in entries) == 0, f"the entries differ from the balance: {entries}"
     scene.cluster.galactl("ledger", "reconcile")
     scene.cluster.galactl("verify")
     say(f"{len(rows)} orders and {len(invoices)} documents tie to the ledger, the gateway and the report")
