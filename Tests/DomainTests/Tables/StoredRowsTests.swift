@@ -117,7 +117,7 @@ import Testing
         try rows.expect(matches: "payments")
     }
 
-    /// The rows of level 6 must not change, because its release reads them during an upgrade.
+    /// The rows of level 6 must keep their formats, because its release reads them during an upgrade.
     @Test(arguments: [false, true]) func dispatchOrders(isUpgraded: Bool) async throws {
         let world = try await DispatchWorld()
         if !isUpgraded { world.model.level = 6 }
