@@ -114,10 +114,12 @@ class Person:
         if key:
             headers["Idempotency-Key"] = key
         text = body if body is None or isinstance(body, bytes) else json.dumps(body)
+        # A busy machine hashes a password slowly, and each further attempt would add another hash.
+        seconds = 60 if path in ("/v1/users", "/v1/sessions") else 3
         end, said = time.monotonic() + 60, "nothing"
         while time.monotonic() < end:
             try:
-                status, answer = request(random.choice(NODES), method, path, text, headers)
+                status, answer = request(random.choice(NODES), method, path, text, headers, seconds)
             except (OSError, http.client.HTTPException) as error:
                 said = error
                 continue
