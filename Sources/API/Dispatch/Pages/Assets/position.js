@@ -139,7 +139,7 @@ if (sharing) {
   if (!document.hidden) resume();
 }
 
-// Sends the measured position at once, if there is one. Rejects without a connection.
+// Sends the measured position at once, if there is one, and returns the response. Rejects without a connection.
 export async function sendPosition() {
   if (!sharing || !navigator.geolocation || sessionStorage.getItem("typedPosition")) return;
   const current = fix ?? await new Promise(resolve => {
@@ -147,7 +147,7 @@ export async function sendPosition() {
     // The browser's own timeout does not run while it asks for permission.
     setTimeout(() => resolve(fix), 10000);
   });
-  if (current) await send(sharing.dataset.token, coordinates(current));
+  if (current) return send(sharing.dataset.token, coordinates(current));
 }
 
 // A typed position does not outlive the shift.

@@ -26,7 +26,6 @@ function setPending(value) {
 }
 
 function showWaiting(step) {
-  formOf(step, document)?.removeAttribute("aria-busy");
   if (!note.hidden) return;
   note.querySelector("[data-step-label]").textContent = step.label;
   for (const part of notes) part.hidden = false;
@@ -54,7 +53,8 @@ async function postAgain(step) {
   if (NEEDS_POSITION.includes(step.fields.step) && !step.fields.code) {
     // The server's position is from before the loss of signal, and a hidden page gets no new one.
     if (document.hidden) return;
-    await sendPosition();
+    const response = await sendPosition();
+    if (response?.status === 429 || response?.status >= 500) return;
   }
   return post(step);
 }
@@ -93,6 +93,7 @@ async function deliver(key, step, firstAttempt) {
   clearTimeout(slow);
   while (!decision) {
     showWaiting(step);
+    formOf(step, document)?.removeAttribute("aria-busy");
     await nextChance();
     decision = await postAgain(step).catch(() => {});
   }
