@@ -137,7 +137,7 @@ import Testing
             try await mia.open(page + "/history").shows("The cash was not received", "Money was refunded")
             try await mia.open(api.scene + "/invoices").shows("-000001", "-000002")
             try await mia.open(api.scene + "/invoices?year=9999").shows("There are no invoices")
-            try await mia.open(api.scene + "/requests").shows("Helper found")
+            try await mia.open(api.scene + "/board?list=requests").shows("Helper found")
             let second = try await api.billPage()
             expect(try await mia.take("waive", on: second).status == 422)
             try await mia.take("waive", on: second, ["reason": "Charity"]).shows("The bill was waived", "Charity")
@@ -147,7 +147,7 @@ import Testing
     @Test func aManagerStopsLowersAndReassigns() async throws {
         try await DispatchAPI.run { api in
             let (service, mia) = (try await api.service(), try await api.browser("mia"))
-            expect(try await mia.open(api.scene).address == api.scene + "/services")
+            expect(try await mia.open(api.scene).address == api.scene + "/board")
             let order = try await api.order(service).order
             let page = String(order.dropFirst(3))
             try await api.start(order)
@@ -190,7 +190,7 @@ import Testing
                 "no unpaid order"
             )
             try await admin.take("hide", on: "/console/dispatch/services").shows("Helping Hands", "Hidden")
-            try await api.browser("mia").open(api.scene).shows("Hidden by an admin")
+            try await api.browser("mia").open(api.scene + "/services").shows("Hidden by an admin")
             expect(try await !admin.take("show", on: "/console/dispatch/services").text.contains("Hidden"))
             let debt = try await admin.open("/console/debts/associates/\(api.alan.id)/USD")
             try await admin.send(debt.form(), ["reason": "Hardship", "kind": "write-off"]).shows("Written off", "$2.25")
