@@ -50,12 +50,21 @@ import Testing
         }
     }
 
-    @Test func aRefundOfTheSitesCharityVoidsOnlyTheUncoveredPayout() async throws {
-        try await DispatchAPI.run(sandbox: SandboxWorld()) { api in
+    @Test(arguments: [false, true])
+    func aRefundOfTheSitesCharityVoidsOnlyTheUncoveredPayout(inDashboard: Bool) async throws {
+        let sandbox = SandboxWorld()
+        try await DispatchAPI.run(sandbox: sandbox) { api in
             try await api.giveSiteToSeller()
             let order = try await api.cardOrder()
             for amount in [7_650, 850] { _ = try await api.requestEarnings(amount) }
-            expect(try await api.post(order + "/refunds", as: api.mia, Self.tenth).status == 201)
+            if inDashboard {
+                let now = Int64(api.server.backend.estimatedNow.milliseconds)
+                let charge = try #require(sandbox.charges(at: now).first)
+                let refund = try #require(sandbox.refundInDashboard(charge.id, amount: 1_200, at: now))
+                try await api.server.platform.refunds.heard(ofRefund: refund)
+            } else {
+                expect(try await api.post(order + "/refunds", as: api.mia, Self.tenth).status == 201)
+            }
             expect(
                 try await api.list("status", "/v1/associates/me/payouts", as: api.alan) == ["cancelled", "requested"]
             )

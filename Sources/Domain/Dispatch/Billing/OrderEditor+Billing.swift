@@ -51,7 +51,8 @@ extension OrderEditor {
         order.billing.invoice = InvoiceID(ids[0])
     }
 
-    /// Reverses the part of the bill that a refund returns, and issues its credit note.
+    /// Reverses the part of the bill that a refund returns, and issues its credit note. A trusted seller's refund also
+    /// voids the payouts that it uncovers.
     ///
     /// - Returns: The transfers to the requester's wallet or card. The caller posts them, or holds them for the gateway.
     mutating func credit(_ refund: Refund, by actor: UserID?) async throws -> [Transfer] {
@@ -79,6 +80,14 @@ extension OrderEditor {
             }
         }
         try await updateDebts(after: booking, takenAt: order.closedAt)
+        if let price = toRequester.first(where: { $0.label == .order })?.money, try await txn.hasTrustedSeller(order) {
+            try await Payouts.voidUncovered(
+                ofAssociate: order.associate,
+                price.currency,
+                beforeRefundOf: price.amount,
+                in: txn
+            )
+        }
         return toRequester
     }
 

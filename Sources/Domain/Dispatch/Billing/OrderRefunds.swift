@@ -44,7 +44,7 @@ package struct OrderRefunds: Sendable {
             return try plan(order, amount, reason, isErased: try await txn.isErased(requester))
         } reverse: { refund, txn in
             let transfers = try await OrderPurpose(context: context).reverse(for: refund, by: actor.user, in: txn)
-            try await Self.cover(transfers, of: refund, in: txn)
+            try await Self.requireFunds(for: transfers, of: refund, in: txn)
             return transfers
         } answer: { refund, txn in
             answer(try await Self.withCreditNote(refund, txn))
@@ -86,22 +86,18 @@ package struct OrderRefunds: Sendable {
         return OrderRefund(refund: refund, creditNote: note, showsEarnings: true)
     }
 
-    /// Handles a refund that exceeds the associate's balance.
-    ///
-    /// A trusted seller's takes the money from open payouts, and leaves the rest as a debt. Any other seller's is refused
-    /// if the associate has a payout. A debt from cash orders alone does not stand in the way.
+    /// Refuses to return money that has been paid out, unless the seller is trusted. A debt from cash orders alone does
+    /// not stand in the way.
     ///
     /// - Parameter transfers: The transfers to the requester, which are not posted yet.
-    private static func cover(_ transfers: [Transfer], of refund: Refund, in txn: Transaction) async throws {
+    private static func requireFunds(for transfers: [Transfer], of refund: Refund, in txn: Transaction) async throws {
         let currency = refund.money.currency
         guard let transfer = transfers.first(where: { $0.label == .order }), case .associate(let user) = transfer.debit,
-            try await txn.associateBalance(of: user, in: currency) < transfer.money.amount
+            try await txn.associateBalance(of: user, in: currency) < transfer.money.amount,
+            try await !txn.hasTrustedSeller(txn.order(paidBy: refund.purpose)),
+            try await Payouts.hasPaidOut(toAssociate: user, currency, in: txn)
         else { return }
-        if try await txn.hasTrustedSeller(txn.order(paidBy: refund.purpose)) {
-            try await Payouts.voidUncovered(ofAssociate: user, currency, beforeRefundOf: transfer.money.amount, in: txn)
-        } else if try await Payouts.hasPaidOut(toAssociate: user, currency, in: txn) {
-            throw DomainError.earningsPaidOut(refundingTo: refund.target)
-        }
+        throw DomainError.earningsPaidOut(refundingTo: refund.target)
     }
 
     private func managedOrder(_ id: OrderID, _ actor: Actor, _ view: some RecordView) async throws -> Order {
