@@ -40,6 +40,9 @@ package final class Positions: Sendable {
         state.withLock { $0.deviceClock = clock }
     }
 
+    /// The time on the clock that devices follow.
+    package var deviceNow: Instant { state.withLock { $0.deviceClock }?() ?? now }
+
     // MARK: Reporting
 
     /// Records a position without a rate limit.

@@ -103,6 +103,18 @@ extension DispatchAPI {
         }
     }
 
+    @Test func positionsAndStopsCountWhileClusterTimeLags() async throws {
+        try await DispatchAPI.run { api in
+            let order = try await api.finishedOrder(api.service())
+            let (alan, page) = try await api.visit(order, as: "alan")
+            let ahead = api.server.platform.positions.now.advanced(by: .seconds(3_600))
+            api.server.platform.positions.setDeviceClock { ahead }
+            expect(try await alan.take("position", on: page.address, ["place": "47, 8"]).status == 200)
+            let stopped = try await api.post(order + "/stop", as: api.alan, api.stop(inSeconds: 3_600 - 300))
+            #expect(stopped.json["minutes"].int == 5)
+        }
+    }
+
     @Test func aStopThatWaitedIsBilledUntilTheTapAndKeepsItsKey() async throws {
         try await DispatchAPI.run { api in
             let order = try await api.order(api.service()).order

@@ -143,7 +143,9 @@ struct OrderRoutes: RouteGroup {
             reply: .recorded(OrderSchemas.order, statuses: [200]),
             problems: [.illegalTransition]
         ) { call in
-            try await take(.stop, tappedAt: call.body, call)
+            // The order's times are cluster time, which can lag behind the Date header after an outage.
+            let tappedAt = call.body.map { positions.now.advanced(by: $0.duration(since: positions.deviceNow)) }
+            return try await take(.stop, tappedAt: tappedAt, call)
         }
     }
 

@@ -29,7 +29,7 @@ struct PositionPages: DispatchPageGroup {
                 form.put("\(latitude) \(longitude)", for: "place")
             }
             let accuracy = form.number("accuracyMeters", "Accuracy", 0...Int64(PositionLimits.maxAccuracyMeters))
-            let at = form.optional("at", "Time", .time) ?? positions.now
+            let at = form.optional("at", "Time", .time) ?? positions.deviceNow
             return form.place("place", tr("Position")).map {
                 PositionReport(
                     point: $0,
