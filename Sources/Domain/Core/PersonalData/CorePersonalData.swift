@@ -14,7 +14,7 @@ package enum CorePersonalData {
         "/v1/wallet/top-ups", "/v1/donations", "/v1/recurring-gifts", "/v1/recurring-gifts/*/card",
         "/v1/reservations/*/commitments/payment", "/v1/promisers/*/commitments/payment",
         "/v1/events/*/waitlist", "/v1/associates/me/payouts", "/v1/associates/me/repayments",
-        "/v1/organizations", "/v1/users/me/memberships", "/v1/events", "/v1/attachments", "/v1/support/cases",
+        "/v1/organizations", "/v1/users/me/memberships", "/v1/attachments", "/v1/support/cases",
     ]
 
     /// - Parameter route: The method, the path and, for a guest, the visit.
