@@ -39,7 +39,7 @@ struct OrderTaxPages: DispatchPageGroup {
         let seller: OrganizationID = try call.id("organization")
         let explanation =
             try await database.snapshot().siteCharity() == seller
-            ? "The tax on your invoices. Your books have it as tax that you owe."
+            ? "The tax on your invoices. Your books have it as tax owed, together with that of any other seller here."
             : "The tax on your invoices. This site has collected it: ask its operator how it reaches the tax office."
         return try await show(seller, at: "/dispatch/\(seller)/tax", explanation, call)
     }

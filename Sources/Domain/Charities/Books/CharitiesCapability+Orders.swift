@@ -18,7 +18,11 @@ extension CharitiesCapability {
         let zone = try await txn.bookZone(of: charity)
         var book = try await GatewayBook(of: charity, in: txn)
         for movement in due {
-            let line = BookLine(movement, on: zone.date(at: movement.madeAt))
+            var line = BookLine(movement, on: zone.date(at: movement.madeAt))
+            if let seller = movement.seller, seller != charity {
+                // Each seller has its own invoice numbers. A line holds no name, because a seller can be a person.
+                line.reference = (line.reference.map { $0 + " of " } ?? "") + "seller \(seller)"
+            }
             try await book.append([line], to: TransferID(movement.id))
             // The books have this money already, so it only changes its account, and in the same month.
             guard movement.wasUnassigned, line.asset == .online else { continue }

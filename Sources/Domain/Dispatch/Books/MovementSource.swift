@@ -34,11 +34,11 @@ struct MovementSource {
         for transfer in transfers {
             guard var movement = OrderMovement(transfer, at: madeAt) else { continue }
             movement.subject = order.rawValue
+            movement.seller = seller
             movement.method = method
             movement.document = document?.description
             if transfer.label == .orderTax {
                 let zone = NamedTimeZone(storedOrUTC: try await view.profile(of: seller)?.timeZone)
-                movement.seller = seller
                 movement.taxMonth = zone.date(at: madeAt).start(of: .month)
             }
             movements.append(movement)

@@ -165,6 +165,17 @@ import Testing
         }
     }
 
+    @Test func theLinesOfAnotherSellersOrderNameThatSeller() async throws {
+        try await SellerScene.run { scene in
+            var charity = scene.treasurer
+            charity.organization = try await charity.create("/v1/organizations", #"{"name": "River Homes"}"#)
+            try await scene.sellForCash()
+            try await charity.ownSite()
+            let rows = try await charity.rows(march, "Kind", "Reference")
+            #expect(rows.contains("tax 2031-000001 of seller " + scene.treasurer.organization))
+        }
+    }
+
     @Test func verificationFindsAMissingMovement() async throws {
         try await SellerScene.run { scene in
             let database = scene.treasurer.services.database
