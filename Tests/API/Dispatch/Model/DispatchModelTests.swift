@@ -9,18 +9,18 @@ import Testing
 @Suite struct DispatchModelTests {
     private static let variable = "DISPATCH_SEEDS"
 
+    /// The short run has two seeds for each kind of site, chosen to cover all events. Seed 23 has found a fault.
     @Test func booksReportsEarningsAndNoticesAgreeWithTheModel() async throws {
         let missing = NIOLockedValueBox(Set(ModelEvent.allCases))
-        for seed in TestTier.seeds(Self.variable, short: "1..12", long: "1..300") {
+        for seed in TestTier.seeds(Self.variable, short: "1,3,9,23,35,52", long: "1..300") {
             let sandbox = SandboxWorld()
             try await DispatchAPI.run(sandbox: sandbox) { api in
                 let run = ModelRun(api, sandbox, seed: seed)
-                do {
-                    try await run.run()
-                } catch {
-                    Issue.record("\(Self.variable)=\(seed): \(error), after\n\(run.log.joined(separator: "\n"))")
-                }
+                do { try await run.run() } catch { run.report("\(error)") }
                 missing.withLockedValue { $0.subtract(run.site.events) }
+                if run.differences.isEmpty { return }
+                let report = run.differences.map { "\(Self.variable)=\(seed): \($0)" } + run.log
+                Issue.record("\(report.joined(separator: "\n"))")
             }
         }
         guard ProcessInfo.processInfo.environment[Self.variable] == nil else { return }

@@ -14,7 +14,7 @@ enum ModelEvent: CaseIterable {
     case chargedBack, disputeWon, disputeLost, reversalAfterLeaving
     // Balances
     case payoutRequested, payoutPaid, payoutRejected, payoutVoided
-    case debtRepaidFromWallet, debtRepaidToBank, debtWrittenOff
+    case debtRepaidFromWallet, debtRepaidToBank, debtWrittenOff, writeOffReversed
     // People
     case engaged, dismissed, left, leftDuringWork, managerRemoved, erased
     // Books

@@ -13,7 +13,8 @@ final class ModelPerson {
     var wallet = 0
     /// What the site owes them as an associate, without the amounts that open payouts hold.
     var balance = 0
-    var writtenOff = 0
+    /// What remains of each write-off, oldest first.
+    var writeOffs: [Int] = []
     /// Oldest first.
     var openPayouts: [(id: String, amount: Int)] = []
     var paidOut = 0
@@ -23,6 +24,7 @@ final class ModelPerson {
     init(_ user: TestUser) { self.user = user }
 
     var name: String { user.username }
+    var writtenOff: Int { writeOffs.reduce(0, +) }
     var held: Int { openPayouts.reduce(0) { $0 + $1.amount } }
 }
 
@@ -76,8 +78,6 @@ final class ModelOrder {
 
     struct Dispute {
         let id: String
-        /// The associate's `writtenOff` at the chargeback.
-        let earlierWriteOffs: Int
         var isOpen = true
     }
 
@@ -95,6 +95,8 @@ final class ModelOrder {
     var dispute: Dispute?
     /// Owes the commission and tax of a cash payment.
     var cashHolder: ModelPerson?
+    /// How many write-offs the debtor had before this order took money from them, for cash or by a chargeback.
+    var earlierWriteOffs = 0
     /// The gateway's id of a card payment.
     var charge = ""
     var refundsFail = false

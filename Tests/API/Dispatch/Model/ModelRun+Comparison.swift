@@ -6,14 +6,14 @@ import HTTPTypes
 @testable import APITestSupport
 
 extension ModelRun {
-    private func compare<Value: Equatable>(_ name: String, _ found: Value, _ expected: Value) throws {
-        if found != expected { throw Difference(description: "\(name): found \(found), expected \(expected)") }
+    private func compare<Value: Equatable>(_ name: String, _ found: Value, _ expected: Value) {
+        if found != expected { report("\(name): found \(found), expected \(expected)") }
     }
 
     /// A missing amount counts as 0.
-    private func compareSums(_ name: String, _ found: [(String?, Int?)], _ expected: [String: Int]) throws {
+    private func compareSums(_ name: String, _ found: [(String?, Int?)], _ expected: [String: Int]) {
         let sums = Dictionary(found.map { ($0 ?? "", $1 ?? 0) }, uniquingKeysWith: +)
-        try compare(name, sums.filter { $0.value != 0 }, expected.filter { $0.value != 0 })
+        compare(name, sums.filter { $0.value != 0 }, expected.filter { $0.value != 0 })
     }
 
     private func amounts(in bill: ReadJSON) -> [String: Int]? {
@@ -30,7 +30,7 @@ extension ModelRun {
     /// Reads the inbox directly, because a request for each person and step would be most of a run's cost.
     func newNotices(of person: ModelPerson) async throws -> [Inbox.Item] {
         guard let user = UserID(person.user.id) else { return [] }
-        let (inbox, last) = (platform.registry[Inbox.self], lastNotices[person.name])
+        let (inbox, last) = (platform.notifications.inbox, lastNotices[person.name])
         let page = try await inbox.list(of: user, PageRequest(limit: person.notices.count + 1))
         lastNotices[person.name] = page.items.first?.id
         return Array(page.items.prefix { $0.id != last })
@@ -40,14 +40,14 @@ extension ModelRun {
         for person in site.people where !person.isErased {
             let (found, expected) = (try await newNotices(of: person), person.notices)
             person.notices = []
-            try compare("the notices of \(person.name)", found.map(\.kind).sorted(), expected.map(\.kind).sorted())
+            compare("the notices of \(person.name)", found.map(\.kind).sorted(), expected.map(\.kind).sorted())
             for notice in expected {
                 guard let amount = notice.amount else { continue }
                 let decimal = String(format: "%d.%02d", amount / 100, amount % 100)
                 let texts = found.filter { $0.kind == notice.kind }.map { "\($0.title) \($0.text)" }
                 let numbers = texts.flatMap { $0.split { !$0.isNumber && $0 != "." } }
                 if numbers.contains(where: { $0.hasPrefix(decimal) }) { continue }
-                throw Difference(description: "\(person.name) reads \(texts), expected \(decimal)")
+                report("\(person.name) reads \(texts), expected \(decimal)")
             }
         }
     }
@@ -64,7 +64,7 @@ extension ModelRun {
             try await compareReport(of: seller)
             try await compareInvoices(of: seller)
             try compareTax("the seller's", await list(seller.path + "/order-tax", as: seller.owner), of: seller)
-            try compareTax("the admin's", taxes.filter { $0["organizationId"].string == seller.id }, of: seller)
+            compareTax("the admin's", taxes.filter { $0["organizationId"].string == seller.id }, of: seller)
         }
         for person in site.people where !person.isErased { try await compareMoney(of: person) }
         for (path, export) in closedMonths { try compare(path, await api.get(path, as: api.mia).text, export) }
@@ -74,12 +74,12 @@ extension ModelRun {
         let year = site.month.prefix(4)
         let books = try await send(.get, "\(seller.path)/books?from=\(year)-01-01&to=\(year)-12-31", as: seller.owner)
         let balances = (books["accounts"].array ?? []).map { ($0["account"].string, $0["closing"].int) }
-        try compareSums("the books of \(seller.id)", balances, site.books(of: seller))
+        compareSums("the books of \(seller.id)", balances, site.books(of: seller))
     }
 
-    private func compareTax(_ whose: String, _ rows: [ReadJSON], of seller: ModelSeller) throws {
+    private func compareTax(_ whose: String, _ rows: [ReadJSON], of seller: ModelSeller) {
         let amounts = rows.map { ($0["month"].string, $0["amount"].int) }
-        try compareSums("\(whose) view of the tax of \(seller.id)", amounts, seller.tax)
+        compareSums("\(whose) view of the tax of \(seller.id)", amounts, seller.tax)
     }
 
     private func compareReport(of seller: ModelSeller) async throws {
@@ -88,41 +88,44 @@ extension ModelRun {
         let query = "select \(columns.joined(separator: ", ")), at from orders order by at"
         let body = #"{"organizationId": "\#(seller.id)", "query": "\#(query)"}"#
         let rows = try await send(.post, "/v1/queries", body, as: seller.owner)["rows"].array ?? []
-        try compare("the number of orders of \(seller.id)", rows.count, expected.count)
+        compare("the number of orders of \(seller.id)", rows.count, expected.count)
         for (row, order) in zip(rows, expected) {
             for (index, column) in columns.enumerated() {
-                try compare("column \(column) of order \(order["id"]?.string ?? "")", row[index], order[column])
+                compare("column \(column) of order \(order["id"]?.string ?? "")", row[index], order[column])
             }
         }
     }
 
     private func compareInvoices(of seller: ModelSeller) async throws {
         let documents = try await list(seller.path + "/invoices", as: seller.owner).reversed()
-        try compare("the invoices of \(seller.id)", documents.map { $0["kind"].string }, seller.documents.map(\.kind))
+        compare("the invoices of \(seller.id)", documents.map { $0["kind"].string }, seller.documents.map(\.kind))
         for (index, (found, expected)) in zip(documents, seller.documents).enumerated() {
             let name = "\(expected.kind) \(index + 1) of \(seller.id)"
-            try compare(name, found["number"].string.flatMap { Int($0.suffix(6)) }, index + 1)
-            try compare(name, found["orderId"].string, expected.order)
-            try compare(name, amounts(in: found["bill"]), expected.bill.members)
+            compare(name, found["number"].string.flatMap { Int($0.suffix(6)) }, index + 1)
+            compare(name, found["orderId"].string, expected.order)
+            compare(name, amounts(in: found["bill"]), expected.bill.members)
         }
     }
 
     private func compareMoney(of person: ModelPerson) async throws {
         let wallet = try await send(.get, "/v1/wallet", as: person)["balances"][0]
-        try compare("the wallet of \(person.name)", wallet["available"].int ?? 0, person.wallet)
+        compare("the wallet of \(person.name)", wallet["amount"].int ?? 0, person.wallet)
         guard site.orders.contains(where: { $0.associate === person || $0.cashHolder === person }) else { return }
-        let balance = try await send(.get, "/v1/associates/me", as: person)["balances"][0]
-        try compare("the balance of \(person.name)", balance["amount"].int ?? 0, person.balance)
+        // A manager who has only guaranteed cash is no associate.
+        if site.orders.contains(where: { $0.associate === person }) {
+            let balance = try await send(.get, "/v1/associates/me", as: person)["balances"][0]
+            compare("the balance of \(person.name)", balance["amount"].int ?? 0, person.balance)
+        }
         let entries = try await list("/v1/associates/me/entries", as: person).map {
             (order: $0["orderId"].string, amount: $0["amount"].int)
         }
         let sum = entries.compactMap(\.amount).reduce(0, +)
-        try compare("the entries of \(person.name)", sum, person.balance + person.held)
-        try compareSums("the earnings of \(person.name)", entries.filter { $0.order != nil }, site.earnings(of: person))
+        compare("the entries of \(person.name)", sum, person.balance + person.held)
+        compareSums("the earnings of \(person.name)", entries.filter { $0.order != nil }, site.earnings(of: person))
         for order in site.orders where order.associate === person {
             let found = try await send(.get, order.path, as: person)
-            try compare("the net bill of order \(order.id)", amounts(in: found["netBill"]), order.net?.members)
-            try compare("the settlement of order \(order.id)", found["payment"]["settlement"].string, order.settlement)
+            compare("the net bill of order \(order.id)", amounts(in: found["netBill"]), order.net?.members)
+            compare("the settlement of order \(order.id)", found["payment"]["settlement"].string, order.settlement)
         }
     }
 }

@@ -16,6 +16,7 @@ extension ModelRun {
     func signUp(_ role: String) async throws -> ModelPerson {
         let person = ModelPerson(try await api.client.user("\(role)\(site.people.count)"))
         site.people.append(person)
+        person.notices = [.init(kind: "welcome", amount: nil)]
         return person
     }
 

@@ -36,9 +36,10 @@ extension ModelRun {
             members.append(#""startsAt": "\#(now.advanced(by: .seconds(Self.bookingDays * 86_400 + 600)))""#)
         }
         let (path, body) = ("/v1/dispatch/requests", "{\(members.joined(separator: ", "))}")
-        if site.orders.contains(where: { $0.status == .unpaid && $0.requester === author }) {
+        if let debt = site.orders.first(where: { $0.status == .unpaid && $0.requester === author }) {
             site.events.insert(.refusedForDebt)
             try await send(.post, path, body, as: author, refusedWith: ["unpaid-order"])
+            if dice.oneIn(2) { try await pay(debt) }
             return nil
         }
         try api.move(associate.user, to: 50)

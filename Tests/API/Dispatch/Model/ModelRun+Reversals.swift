@@ -45,7 +45,7 @@ extension ModelRun {
         guard let dispute = order.dispute else { return }
         let isWon = dice.oneIn(2)
         note("the dispute of order \(order.id) is \(isWon ? "won" : "lost")")
-        site.decide(dispute, of: order, isWon: isWon)
+        site.decideDispute(of: order, isWon: isWon)
         if isWon {
             sandbox.win(dispute: dispute.id, at: gatewayTime)
         } else {

@@ -35,8 +35,11 @@ extension ModelRun {
         let other = try await create("/v1/organizations", #"{"name": "Odd Jobs"}"#, as: manager)
         try await addSeller(other, owner: manager, commission: commission)
 
-        try await api.pass()
-        for person in site.people { _ = try await newNotices(of: person) }
+        try await runJobs()
+        for person in site.people {
+            _ = try await newNotices(of: person)
+            person.notices = []
+        }
     }
 
     @discardableResult

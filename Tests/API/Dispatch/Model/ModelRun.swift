@@ -8,14 +8,16 @@ import Testing
 
 @testable import APIKit
 @testable import APIPlatform
+@testable import APIStore
 @testable import APITestSupport
+@testable import DomainCore
 
-/// One seed: takes random steps through the API and in the model, and stops at the first difference.
+/// One seed: takes random steps through the API and in the model, and collects their differences.
 ///
 /// A step changes the model first, and then sends its request. The jobs run after each request, and every inbox is then
 /// compared. Nothing but ids, codes and the date flows from the product into the model.
 final class ModelRun {
-    struct Difference: Error, CustomStringConvertible { let description: String }
+    struct UnexpectedResponse: Error, CustomStringConvertible { let description: String }
 
     typealias Step = (weight: Int, take: () async throws -> Void)
 
@@ -30,6 +32,7 @@ final class ModelRun {
     var lastNotices: [String: NotificationID] = [:]
     /// The export of each closed month, by its path.
     var closedMonths: [String: String] = [:]
+    private(set) var differences: [String] = []
     private(set) var log: [String] = []
     private let seed: UInt64
 
@@ -96,7 +99,9 @@ final class ModelRun {
         let response = try await api.client.send(method, path, headers, body: body.map { Array($0.utf8) })
         guard codes.isEmpty ? response.status < 300 : codes.contains(response.code ?? "") else {
             let expected = codes.isEmpty ? "success" : codes.joined(separator: " or ")
-            throw Difference(description: "\(path): expected \(expected), got \(response.status) \(response.text)")
+            throw UnexpectedResponse(
+                description: "\(path): expected \(expected), got \(response.status) \(response.text)"
+            )
         }
         return response.json
     }
@@ -110,14 +115,29 @@ final class ModelRun {
         try await send(.post, path, body, as: person)["id"].string ?? ""
     }
 
-    func note(_ line: String) { log.append(line) }
+    func note(_ line: String) { log.append("\(log.count + 1). \(line)") }
+
+    func report(_ difference: String) { differences.append("\(difference), after \(log.last ?? "nothing")") }
 
     // MARK: Time
+
+    /// Starts workers only where a job is due. One for each home after each request would be much of a run's cost.
+    func runJobs() async throws {
+        let snapshot = try await platform.services.database.snapshot()
+        let end = now.milliseconds + 1
+        let ranges = Home.all.map(JobKeys.jobs).map { KeyRange($0.bytes, $0.appending(end).bytes) }
+        // A scan with a low limit would end among the deleted jobs.
+        let pages = try await snapshot.scan(ranges, limit: 1_000)
+        let homes = zip(Home.all, pages).filter { !$1.entries.isEmpty }.map(\.0)
+        for home in homes { try await PartitionWorker([home], platform.work.workers, isTakingOver: false).drain() }
+        if !homes.isEmpty { try await runJobs() }
+    }
 
     /// Lets time pass and the jobs run, and compares the notices.
     func settle(seconds: Int = 0) async throws {
         if seconds > 0 { note("\(seconds) s pass") }
-        try await api.pass(seconds: seconds)
+        api.server.backend.advance(by: .seconds(seconds))
+        try await runJobs()
         site.month = String(now.description.prefix(7))
         try await compareNotices()
     }
@@ -133,7 +153,7 @@ final class ModelRun {
 
     /// Waits for the gateway's delayed decisions, and delivers its callbacks.
     func settleWithGateway() async throws {
-        try await api.pass()
+        try await runJobs()
         api.server.backend.advance(by: .seconds(3))
         for callback in sandbox.with({ $0.dueEvents(at: gatewayTime) }) {
             switch callback.object {

@@ -47,6 +47,7 @@ final class ModelSite {
 
     func confirmCash(_ order: ModelOrder, tip: Int, by person: ModelPerson) {
         order.cashHolder = isTrusted(order.seller) ? order.associate : person
+        order.earlierWriteOffs = order.cashHolder?.writeOffs.count ?? 0
         if person !== order.associate {
             events.insert(isTrusted(order.seller) ? .cashDecidedByCharity : .cashGuaranteed)
         }
@@ -79,11 +80,13 @@ final class ModelSite {
 
     /// Returns the code with which a manager's refund is refused.
     func refusal(ofRefund amount: Int, of order: ModelOrder) -> String? {
-        if order.dispute?.isOpen == true { return "disputed" }
+        if order.chargeback.total > 0 { return "disputed" }
         if order.source == .wallet, order.requester?.isErased == true { return "requester-erased" }
         let associate = order.associate
-        let share = order.share(of: associate, in: (order.net ?? ModelBill()).part(amount))
-        guard share > max(0, associate.balance), associate.paidOut + associate.held > 0 else { return nil }
+        let part = (order.net ?? ModelBill()).part(amount)
+        guard order.source != .cash, part.earnings > associate.balance, associate.paidOut + associate.held > 0 else {
+            return nil
+        }
         events.insert(isTrusted(order.seller) ? .refundIntoDebt : .refundRefused)
         return isTrusted(order.seller) ? nil : "insufficient-funds"
     }
@@ -91,6 +94,11 @@ final class ModelSite {
     /// - Parameter manager: Nil for a refund in the gateway's dashboard.
     func refund(_ amount: Int, of order: ModelOrder, by manager: ModelPerson?) {
         let part = reverse(amount, of: order)
+        if let holder = order.cashHolder {
+            reverseWriteOffs(of: holder, upTo: -order.share(of: holder, in: part), for: order)
+        } else if isTrusted(order.seller) {
+            voidUncoveredPayouts(of: order.associate)
+        }
         order.creditNotes.append(part)
         order.seller.documents.append(("credit-note", order.id, part))
         announce(.refunded, order.request, guarantor: order.cashHolder, by: manager, amount: amount)
@@ -109,14 +117,16 @@ final class ModelSite {
     }
 
     func chargeBack(_ amount: Int, of order: ModelOrder, dispute: String) {
-        order.dispute = ModelOrder.Dispute(id: dispute, earlierWriteOffs: order.associate.writtenOff)
+        order.dispute = ModelOrder.Dispute(id: dispute)
+        order.earlierWriteOffs = order.associate.writeOffs.count
         order.chargeback = reverse(amount, of: order)
+        voidUncoveredPayouts(of: order.associate)
         gatewayBalance -= amount
         chargeFee(Self.disputeFee)
         announce(.chargedBack, order.request, amount: amount)
     }
 
-    func decide(_ dispute: ModelOrder.Dispute, of order: ModelOrder, isWon: Bool) {
+    func decideDispute(of order: ModelOrder, isWon: Bool) {
         order.dispute?.isOpen = false
         guard isWon else { return announce(.disputeLost, order.request) }
         let (part, associate) = (order.chargeback, order.associate)
@@ -124,9 +134,7 @@ final class ModelSite {
         book(part, of: order)
         gatewayBalance += part.total
         chargeFee(-Self.disputeFee)
-        let reinstated = max(0, min(associate.balance, part.earnings, associate.writtenOff - dispute.earlierWriteOffs))
-        associate.balance -= reinstated
-        associate.writtenOff -= reinstated
+        reverseWriteOffs(of: associate, upTo: part.earnings, for: order)
         announce(.disputeWon, order.request, amount: part.total)
     }
 
@@ -134,20 +142,34 @@ final class ModelSite {
         let (part, associate) = ((order.net ?? ModelBill()).part(amount), order.associate)
         book(-part, of: order)
         if !order.seller.engages(associate) { events.insert(.reversalAfterLeaving) }
-        guard order.share(of: associate, in: part) > 0 else { return part }
+        return part
+    }
+
+    private func voidUncoveredPayouts(of associate: ModelPerson) {
         while associate.balance < 0, let payout = associate.openPayouts.popLast() {
             associate.balance += payout.amount
             announce(.payoutVoided, to: associate, amount: payout.amount)
         }
-        return part
     }
 
     // MARK: Debts and erasure
 
+    /// Money that an order gives back repays any remaining debt, and then what was written off since it was taken.
+    private func reverseWriteOffs(of person: ModelPerson, upTo returned: Int, for order: ModelOrder) {
+        var remaining = min(returned, person.balance)
+        for index in person.writeOffs.indices.dropFirst(order.earlierWriteOffs) where remaining > 0 {
+            let amount = min(remaining, person.writeOffs[index])
+            person.writeOffs[index] -= amount
+            person.balance -= amount
+            remaining -= amount
+            events.insert(.writeOffReversed)
+        }
+    }
+
     func settleDebt(_ amount: Int, of person: ModelPerson, as event: ModelEvent) {
         person.balance += amount
         switch event {
-        case .debtWrittenOff: person.writtenOff += amount
+        case .debtWrittenOff: person.writeOffs.append(amount)
         case .debtRepaidToBank: repaidToBank += amount
         default: person.wallet -= amount
         }
