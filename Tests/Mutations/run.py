@@ -49,6 +49,7 @@ SETS = {
     "follower": Set("continuous backup", "Follower/*.patch", TESTS, None),
     "mixed": Set("meetings, support, reports and settings", "Mixed/*.patch", "galasim run --workload mixed", 200),
     "dispatch": Set("dispatch", "Dispatch/*.patch", "galasim run --workload dispatch", 200),
+    "dispatch-model": Set("its reports and notices", "Dispatch/Model/*.patch", TESTS, None),
     "books": Set("fees and two-part charges", "Books/*.patch", "galasim run --workload payments", 400),
     "people": Set("accounts, guests and payouts", "People/*.patch", "galasim run --workload people", 200),
     "indexes": Set("index upkeep and backfills", "Indexes/*.patch", "galasim run --workload indexes", 500),
