@@ -65,7 +65,7 @@ class SimulatedHelper:
         if status == "accepted":
             self.attempt(f"{path}/arrive", {})
         elif status == "arrived":
-            self.start(path, order["requester"]["id"])
+            self.start(path, order["requester"]["userId"])
         elif status == "started":
             self.attempt(f"{path}/stop", {})
         else:

@@ -16,7 +16,9 @@ def demo(cluster):
         script = importlib.import_module("demo")
         patch.setattr(script, "PORTS", {node.id: int(node.address.rsplit(":", 1)[1]) for node in cluster})
         patch.setattr(script, "administrator", lambda: None)
-        crowd = script.Crowd(script.Scene(json.loads((script.PLACE / "samples.json").read_text())))
+        data = json.loads((script.PLACE / "samples.json").read_text())
+        # A client and two helpers. The others would only cost password hashes.
+        crowd = script.Crowd(script.Scene(data | {"donors": data["donors"][:3]}))
         cast, samples = script.cast(crowd), importlib.import_module("sample_dispatch")
         links = samples.create(cast)
         assert samples.create(cast) == links, "a second start has other links"
@@ -34,14 +36,12 @@ def await_shift(helper, is_online):
 def test_one_window_shows_a_whole_order(demo, browser):
     await_shift(demo.helper, True)
     visitor, client = browser.visitor(), demo.cast.donors[0]
-    # Each stage lasts up to 20 seconds by design.
-    visitor.page.set_default_timeout(60_000)
     visitor.go(demo.links["ask for help"].split()[0])
-    visitor.sees("min away")
-    visitor.follow("Carry and lift")
     visitor.field("Username").fill(client.username)
     visitor.field("Password").fill(client.password)
     visitor.press("Sign in")
+    visitor.sees("min away")
+    visitor.follow("Carry and lift")
     visitor.press("Ask for a helper")
     wait_for_heading(visitor, "is on the way")
     for text in ("m south of the location", "is at the location"):
