@@ -114,6 +114,20 @@ extension DispatchAPI {
         }
     }
 
+    @Test func bookingsThatAnOutageHasMissedSendNobody() async throws {
+        try await DispatchAPI.run { api in
+            let service = try await api.service()
+            let (plain, assigned) = (
+                try await api.booking(service, inMinutes: 60), try await api.booking(service, inMinutes: 60)
+            )
+            try await api.assign(assigned, to: api.alan)
+            try await api.confirm(assigned)
+            try await api.pass(seconds: 3 * 3_600)
+            for request in [plain, assigned] { expect(try await api.status(of: request) == "no-associate") }
+            expect(try await api.notices(of: api.alan).last == "order-cancelled")
+        }
+    }
+
     @Test func anAssignmentReplacesAutomaticOffers() async throws {
         try await DispatchAPI.run { api in
             let service = try await api.service()

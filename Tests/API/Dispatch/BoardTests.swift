@@ -7,6 +7,7 @@ import TestAssertions
 import Testing
 
 @testable import API
+@testable import APIDispatch
 @testable import APIPlatform
 @testable import APITestSupport
 
@@ -91,6 +92,24 @@ import Testing
             for path in [request, "/v1/dispatch/requests"] {
                 expect(try await !api.get(path, as: api.mia).text.contains("+4930"))
             }
+        }
+    }
+
+    @Test func aContactNumberIsReadAsPeopleWriteIt() {
+        #expect(ContactNumber("(415) 555-0123")?.number == "4155550123")
+        #expect(ContactNumber("+44 (0)20 7946 0958")?.number == "+442079460958")
+        #expect(ContactNumber("\u{202A}+1\u{202F}415\u{2011}555\u{2011}0123\u{202C}")?.number == "+14155550123")
+        for text in ["112", "ring twice", "*21*030901820#", "030+901820"] {
+            #expect(ContactNumber(text)?.number == nil)
+        }
+    }
+
+    @Test func aManagerIsWarnedOfAnEarlierComplaint() async throws {
+        try await DispatchAPI.run { api in
+            let service = try await api.service()
+            try await api.post(api.closedOrder(service) + "/feedback", as: api.rita, #"{"rating": 1}"#)
+            let page = try await api.booking(service, inMinutes: 60).replacing("/v1/dispatch", with: "/helpers")
+            try await api.browser("mia").open(page).shows("led to a complaint")
         }
     }
 

@@ -26,6 +26,7 @@ struct AssigningPages: DispatchPageGroup {
             let name: String
             let detail: String
             let overlap: Moment?
+            let isAvoided: Bool
             let isEligible: Bool
             let meters: Double
         }
@@ -136,6 +137,7 @@ struct AssigningPages: DispatchPageGroup {
             name: name,
             detail: candidate.obstacle.map { CountText.capital($0.rawValue) } ?? availability + distance,
             overlap: candidate.overlap.map { Moment($0, now: now) },
+            isAvoided: candidate.isAvoided,
             isEligible: candidate.obstacle == nil,
             meters: meters ?? .infinity
         )

@@ -44,7 +44,7 @@ struct CallerPages: DispatchPageGroup {
                 LabelledField(
                     "contactPhone",
                     "Phone number (optional)",
-                    hint: "With the country code. The helper sees it while the order runs",
+                    hint: "The helper sees it while the order runs",
                     mode: "tel",
                     in: form
                 ),

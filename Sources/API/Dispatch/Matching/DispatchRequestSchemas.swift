@@ -95,7 +95,8 @@ package enum DispatchRequestSchemas {
             details.recipient = body.optional("recipient", MatchingRules.name, "The person whom the help is for.")
             details.note = body.optional("note", MatchingRules.note)
             details.promoCode = body.alternative("promoCode", MatchingRules.promoCode)
-            details.contactPhone = body.alternative("contactPhone", .phone, "Shown while the order runs.")?.number
+            details.contactPhone =
+                body.alternative("contactPhone", .contactNumber, "Shown while the order runs.")?.number
             details.callerName = body.alternative(
                 "callerName",
                 MatchingRules.name,

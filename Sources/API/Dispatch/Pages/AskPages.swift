@@ -207,7 +207,7 @@ struct AskPages: PageGroup {
         guard database.level >= .dispatchBoard else { return nil }
         var form = form
         form.suggest(try await platform.notifications.inbox.preferences(of: user).chosen.phone, for: "contactPhone")
-        let hint = tr("With the country code. The helper and their managers see it only while the order runs.")
+        let hint = tr("The helper and their managers see it only while the order runs.")
         return LabelledField("contactPhone", tr("Phone (optional)"), hint: hint, mode: "tel", in: form)
     }
 
@@ -272,7 +272,10 @@ struct AskPages: PageGroup {
         var details = RequestDetails(place: place)
         details.minutes = Self.minutes(&form)
         details.address = form.optional("address", tr("Address"), .text(MatchingLimits.addressCharacters))
-        details.contactPhone = form.optional("contactPhone", tr("Phone"), .phone)?.number
+        details.contactPhone = form.text("contactPhone").flatMap { ContactNumber($0)?.number }
+        if form.text("contactPhone") != nil, details.contactPhone == nil {
+            form.refuse("contactPhone", tr("Phone"), tr("Please enter a phone number, such as +49 30 901820."))
+        }
         details.note = form.optional("note", tr("Note"), PastedTextRule(MatchingLimits.noteCharacters))
         details.recipient = form.optional("recipient", tr("Who needs the help"), .text(MatchingLimits.nameCharacters))
         details.skills = form.skills("skills", tr("Skills"))

@@ -97,6 +97,8 @@ package struct DispatchBoards: Sendable {
         package let isWorking: Bool
         /// The start of another assignment of this organization that would overlap.
         package let overlap: Instant?
+        /// Whether a complaint keeps the automatic search from matching them with this requester.
+        package let isAvoided: Bool
     }
 
     /// Returns how each associate suits a request. The caller has read both as a manager.
@@ -104,6 +106,7 @@ package struct DispatchBoards: Sendable {
     {
         let snapshot = try await context.services.database.snapshot()
         let (remembering, organization) = (snapshot.remembering(), request.terms.organization)
+        let avoided = try await snapshot.dispatchRating(of: request.requester, as: .requester).avoided
         var candidates: [Candidate] = []
         for engaged in associates {
             guard let associate = try await remembering.associate(engaged.engagement.user)?.record else { continue }
@@ -116,7 +119,13 @@ package struct DispatchBoards: Sendable {
             }
             let obstacle = try await remembering.obstacle(toAssigning: request, to: associate.user, context)
             candidates.append(
-                Candidate(associate: engaged, obstacle: obstacle, isWorking: isWorking, overlap: overlapping?.neededAt)
+                Candidate(
+                    associate: engaged,
+                    obstacle: obstacle,
+                    isWorking: isWorking,
+                    overlap: overlapping?.neededAt,
+                    isAvoided: avoided.contains(associate.user)
+                )
             )
         }
         return candidates

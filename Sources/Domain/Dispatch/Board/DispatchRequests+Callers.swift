@@ -30,7 +30,13 @@ extension DispatchRequests {
 
     private static func eraseCaller(from id: OrderID, in txn: Transaction) async throws {
         guard let old = try await txn.order(id)?.record else { return }
-        guard old.status.isFinal else { throw DomainError.openOrders }
+        guard old.status.isFinal else {
+            throw DomainError(
+                .conflict,
+                DomainError.openOrders.code,
+                "The order must first be paid, waived or cancelled."
+            )
+        }
         var order = old
         order.details.erase()
         order.billing.payment?.reason = nil

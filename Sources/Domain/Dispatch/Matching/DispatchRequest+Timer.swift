@@ -16,8 +16,19 @@ extension DispatchRequest {
         )
     }
 
-    private static func fire(_ request: Self, due: Instant, _ context: DispatchContext, in txn: Transaction) async throws {
+    private static func fire(
+        _ request: Self,
+        due: Instant,
+        _ context: DispatchContext,
+        in txn: Transaction
+    ) async throws {
         var editor = try await DispatchRequestEditor(request.id, notBefore: due, in: txn)
+        if request.status == .scheduled || request.assignment != nil,
+            editor.now > max(due, request.neededAt).advanced(by: MatchingLimits.maxTimerDelay)
+        {
+            try await editor.giveUpAsMissed()
+            return try await editor.save()
+        }
         if let assignment = request.assignment { return try await editor.advance(assignment, context) }
         if request.status == .scheduled {
             try editor.beginSearch()

@@ -177,7 +177,7 @@ package struct RequestDetails: Record, Hashable {
     package var recipient: String?
     package var note: String?
     package var promoCode: String?
-    /// The number at which the client can be reached while the order runs, in E.164 format.
+    /// The number at which the client can be reached while the order runs. It may lack a country code.
     package var contactPhone: String?
     /// The name of a client without an account, for whom a manager makes the request.
     package var callerName: String?

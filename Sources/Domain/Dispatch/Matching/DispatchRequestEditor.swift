@@ -65,6 +65,13 @@ struct DispatchRequestEditor {
         try await giveUp()
     }
 
+    /// Ends a request whose time passed while no timer ran. Managers can still assign it.
+    mutating func giveUpAsMissed() async throws {
+        try beginSearch()
+        try await giveUp()
+        try await closeAssignment(as: .assignmentRevoked, by: nil)
+    }
+
     private mutating func giveUp() async throws {
         try take(.giveUp)
         try await txn.returnPromo(request.billing.promo, of: request.id.rawValue)

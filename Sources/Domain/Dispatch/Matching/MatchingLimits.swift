@@ -21,6 +21,8 @@ package enum MatchingLimits {
     static let answerTime = Duration.seconds(10 * 60)...Duration.seconds(86_400)
     /// How long after the start an accepted assignment waits for an associate who is on another order.
     static let busyTimeout = Duration.seconds(30 * 60)
+    /// A request whose start and timer were missed by this much, in an outage or before a restore, gets no associate.
+    static let maxTimerDelay = Duration.seconds(3_600)
     /// How long after its search an unserved request can be assigned.
     static let reopeningTime = Duration.seconds(86_400)
     /// The assignments of one associate. Removing the associate ends them in one commit.
