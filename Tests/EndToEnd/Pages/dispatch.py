@@ -40,6 +40,11 @@ def phone(scene, person, latitude):
     return scene.visitor(person, width=PHONE, geolocation=place, permissions=["geolocation"])
 
 
+def lose_signal(visitor):
+    visitor.expects_outage = True
+    visitor.context.set_offline(True)
+
+
 def social_post(cluster, post_id, text):
     """Sends a post as a social network's adapter does, with a Standard Webhooks signature."""
     body = json.dumps({"network": "mastodon", "postId": post_id, "text": text, "author": "@ada"}).encode()

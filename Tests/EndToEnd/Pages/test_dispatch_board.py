@@ -4,7 +4,7 @@ import datetime
 
 from harness import wait_for
 
-from .dispatch import Agency, appears, fill, phone, step
+from .dispatch import Agency, appears, fill, lose_signal, phone, step
 from .sample import Person
 from .steps import GOOD, enter_card, reach_card_page, wait_for_heading
 
@@ -75,7 +75,7 @@ def test_three_screens_agree_from_an_unanswered_booking_to_a_refund(scene):
             on_board(mia, "In progress", "At work")
         with step(6, "the helper stops without a signal"):
             ivo.page.wait_for_load_state()
-            ivo.context.set_offline(True)
+            lose_signal(ivo)
             ivo.page.get_by_role("button", name="Stop the work").click()
             ivo.page.locator("[data-pending-step]").wait_for()
             assert client.get(order)["status"] == "started", "the step was sent without a signal"

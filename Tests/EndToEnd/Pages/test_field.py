@@ -6,7 +6,7 @@ import urllib.parse
 from .dispatch import Agency
 from .sample import Person
 from .steps import wait_for_heading
-from .test_dispatch import appears, fill, phone
+from .test_dispatch import appears, fill, lose_signal, phone
 
 WAITING = "Waiting for a connection"
 
@@ -28,11 +28,6 @@ def posts_to(visitor, path):
 
     visitor.context.on("request", collect)
     return sent
-
-
-def lose_signal(visitor):
-    visitor.expects_outage = True
-    visitor.context.set_offline(True)
 
 
 def test_field_a_step_without_a_signal_is_sent_later_with_its_key(scene):
