@@ -3,10 +3,9 @@
 import datetime
 import urllib.parse
 
-from .dispatch import Agency
+from .dispatch import Agency, appears, fill, lose_signal, phone
 from .sample import Person
 from .steps import wait_for_heading
-from .test_dispatch import appears, fill, lose_signal, phone
 
 WAITING = "Waiting for a connection"
 
