@@ -1,9 +1,10 @@
-"""A stranger's gift and purchase in each language. Fields are found by name, not by their translated labels."""
+"""A gift, a purchase and an order in other languages. Fields are found by name, not by their translated labels."""
 
 import re
 
-from .sample import moment
-from .steps import GOOD, payer
+from .dispatch import Agency, appears
+from .sample import Person, moment
+from .steps import GOOD, PHONE, payer
 
 # The browser's locale, and how it must show 1,234.50 US dollars.
 AMOUNTS = {"en-US": "$1,234.50", "de-DE": "1.234,50 $", "es-ES": "1234,50 $", "fr-FR": "1 234,50 $"}
@@ -83,6 +84,30 @@ def test_a_purchase_in_each_language(scene):
             pay_by_card(visitor)
             visitor.page.locator(".qr").nth(1).wait_for()
             check_page(scene, visitor, locale, "bought")
+
+
+def test_an_order_in_german(scene):
+    """The longest texts fit a phone, and the page stays German while it follows a payment and a refund."""
+    agency = Agency(scene.cluster, "german", -20, "Lumina")
+    requester, helper = Person(scene.cluster, "germanada", "Ada"), agency.helper()
+    order = agency.order(helper, requester, [], contactPhone="+49 30 901820")
+    with scene.visitor(requester, width=PHONE) as ada:
+        ada.go(f"/helpers/services/{agency.service}?place=-20,8.5&lang=de")
+        check_page(scene, ada, "de-DE", "order-form")
+        ada.go(order)
+        check_page(scene, ada, "de-DE", "order-tracking")
+        code = {"code": ada.page.locator(".secret-code").inner_text()}
+        for step, body in (("arrive", code), ("start", code), ("stop", {})):
+            helper.post(f"/v1{order}/{step}", body)
+        appears(ada, "Bitte bezahlen Sie die Rechnung")
+        check_page(scene, ada, "de-DE", "order-bill")
+        helper.post(f"/v1{order}/cash", {"received": True})
+        appears(ada, "bar bezahlt")
+        agency.manager.post(f"/v1{order}/refunds", {"amount": 500})
+        appears(ada, "Ivo gibt den Betrag bar zurück")
+        check_page(scene, ada, "de-DE", "order-refunded")
+        ada.follow("Rechnungskorrektur")
+        check_page(scene, ada, "de-DE", "order-credit-note")
 
 
 def test_the_account_pages_in_each_language(scene):
