@@ -98,6 +98,7 @@ if (sharing) {
     watch = navigator.geolocation?.watchPosition(next => {
       const isFirst = !fix;
       fix = next;
+      start.hidden = !(form && sessionStorage.getItem("typedPosition"));
       if (isFirst) report();
     }, error => {
       fix = undefined;
