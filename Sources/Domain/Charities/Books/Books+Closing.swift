@@ -2,6 +2,7 @@ internal import DomainAccounts
 internal import DomainCalendar
 package import DomainCore
 internal import DomainDonors
+internal import DomainPayments
 internal import KVStore
 
 extension Books {
@@ -32,6 +33,12 @@ extension Books {
         }
         guard lastDay < today || isEarly else {
             throw DomainError.invalid("/early", "month-not-over", "must be chosen to close a month that is not over")
+        }
+        // The backfill notes an order's parts at different times, so a closing could split it between two months.
+        if try await snapshot.siteCharity() == organization, try await snapshot.state(of: .orderMovements) == .writeOnly
+        {
+            let detail = "Earlier orders are still being booked after an upgrade. Close the month later."
+            throw DomainError(DomainError.upgradeNotFinished.kind, DomainError.upgradeNotFinished.code, detail)
         }
         let month = try await closing(through: lastDay, calendar, snapshot)
         let revision = try await snapshot.count(at: BookKeys.revision(of: organization))

@@ -111,7 +111,12 @@ import Testing
             )
             let closed = try await treasurer.everything(march)
 
-            try await scene.upgrade()
+            scene.api.server.backend.level = .newest
+            var backfills = Backfills(treasurer.services.database, capabilities: Capabilities.all)
+            expect(try await !backfills.step())
+            let closing = try await treasurer.post(treasurer.uri + "/closed-months", #"{"month": "2031-04"}"#)
+            #expect(closing.code == "upgrade-not-finished")
+            try await treasurer.backfill()
             expect(try await treasurer.everything(march) == closed)
             // Reading a closed month has booked nothing.
             expect(try await !treasurer.services.database.snapshot().unbookedOrderMovements().batch.isEmpty)

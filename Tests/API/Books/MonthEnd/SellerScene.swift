@@ -39,11 +39,6 @@ struct SellerScene {
         }
     }
 
-    func upgrade() async throws {
-        api.server.backend.level = .newest
-        try await treasurer.backfill()
-    }
-
     /// Returns the path of a paid order.
     @discardableResult func sell(_ payment: String = Self.card, _ members: String = "") async throws -> String {
         try await api.shift(api.alan, online: true)
