@@ -149,6 +149,11 @@ import Testing
             try await api.client.configure("site.organization", "\"\(charity)\"")
             expect(try await api.post(path, as: api.rita, body).status == 403)
             expect(try await api.browser("rita").open("/dispatch/\(api.rita.id)/services/new").status == 403)
+            let alan = try await api.browser("alan")
+            for list in ["board", "services"] {
+                let page = try await alan.open("/dispatch/\(api.alan.id)/\(list)")
+                #expect(page.status == 200 && !page.html.contains("/services/new"))
+            }
             expect(try await api.ask(earlier, by: api.alan).status == 201)
             _ = try await api.service()
         }

@@ -151,6 +151,8 @@ class Charity:
         order = self.agency.order(self.helper, self.donor)
         self.donor.post(f"/v1{order}/payment", {"source": {"type": "wallet"}})
         self.agency.ask(self.donor, startsAt=moment(3, 9))
+        call = self.agency.ask(self.agency.manager, startsAt=moment(4, 9), callerName="Edna")["id"]
+        self.agency.manager.post(f"/v1/dispatch/requests/{call}/cancel", None)
         self.agency.order(self.helper, self.donor, steps=())
 
     def run_into_debt(self):

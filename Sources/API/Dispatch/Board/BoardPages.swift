@@ -38,7 +38,7 @@ struct BoardPages: DispatchPageGroup {
         let board: BoardView
         let services: [Service]
         let newRequest: String?
-        let newService: String
+        let newService: String?
         let withoutScript: ScriptlessReload?
     }
 
@@ -55,13 +55,14 @@ struct BoardPages: DispatchPageGroup {
             return try await showHistory(list.key, desk, call)
         }
         let services = try await services(of: desk)
+        let mayCreate = try await database.snapshot().mayCreateServices(desk.organization)
         let view = View(
             path: desk.path,
             filters: Self.filters(desk, current: nil),
             board: try await BoardView(of: desk.organization, for: call.actor(), platform),
             services: services,
             newRequest: services.contains { !$0.isPaused } ? CallerPages.path(desk.organization) : nil,
-            newService: DispatchDesk.List.services.path(desk.organization) + "/new",
+            newService: mayCreate ? DispatchDesk.List.services.path(desk.organization) + "/new" : nil,
             withoutScript: ScriptlessReload(address: desk.path, seconds: 30)
         )
         let feed = RecordWatch.url(of: desk.path, in: Self.state(of: services))

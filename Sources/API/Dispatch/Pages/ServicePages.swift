@@ -38,13 +38,16 @@ struct ServicePages: DispatchPageGroup {
                 tone: service.isHidden ? "bad" : "warn"
             )
         }
+        let mayCreate = try await database.snapshot().mayCreateServices(desk.organization)
         return DispatchListView(
             desk: desk,
             heading: "Services",
             rows: rows,
-            none: "There are no services yet. A service defines what helpers do, where, and at what price.",
+            none: mayCreate
+                ? "There are no services yet. A service defines what helpers do, where, and at what price."
+                : "Only the charity that owns this site can create services.",
             more: call.next(page),
-            action: .init(desk.path + "/new", "New service")
+            action: mayCreate ? .init(desk.path + "/new", "New service") : nil
         ).reply
     }
 

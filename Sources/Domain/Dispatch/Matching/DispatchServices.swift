@@ -201,9 +201,15 @@ package struct NearbyService: Sendable {
 }
 
 extension RecordView {
-    /// - Throws: `forbidden` on the site of another charity, whose gateway account would receive the card payments.
+    /// Returns false on the site of another charity, whose gateway account would receive the card payments.
+    package func mayCreateServices(_ organization: OrganizationID) async throws -> Bool {
+        guard let charity = try await siteCharity() else { return true }
+        return charity == organization
+    }
+
+    /// - Throws: `forbidden`, or a store error.
     package func requireMayCreateServices(_ organization: OrganizationID) async throws {
-        guard let charity = try await siteCharity(), charity != organization else { return }
+        if try await mayCreateServices(organization) { return }
         throw DomainError(
             .forbidden,
             DomainError.forbidden.code,
