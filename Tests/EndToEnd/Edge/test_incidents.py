@@ -75,9 +75,9 @@ def test_each_problem_is_mailed_once(host):
 
 
 def test_a_node_with_old_accounts_is_an_incident_until_it_has_the_file(host):
-    sandbox = Sandbox(host).start()
+    sandbox = Sandbox(host, "accounts-sandbox").start()
     settings = {"store": {"partitions": 2}, "incidents": {"graceSeconds": GRACE_SECONDS}}
-    cluster = Cluster(host).configure(settings, sandbox=sandbox)
+    cluster = Cluster(host, "accounts").configure(settings, sandbox=sandbox)
     current, copy = cluster.security / "accounts.json", cluster.directory / "accounts-of-3.json"
     shutil.copy(current, copy)
     cluster[3].configure({"security": {"accounts": copy}})
