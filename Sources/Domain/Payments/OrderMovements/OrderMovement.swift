@@ -36,7 +36,7 @@ package struct OrderMovement: Record, Hashable {
     package var document: String?
     /// The balance transaction that has a fee.
     package private(set) var gatewayID: String?
-    /// Set for tax.
+    /// Set for the transfers of an order.
     package var seller: OrganizationID?
     /// Set for tax: the first day of its month, in the seller's time zone.
     package var taxMonth: CalendarDate?
