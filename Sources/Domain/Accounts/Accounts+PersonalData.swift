@@ -122,7 +122,10 @@ extension Accounts {
         let revocation = try await endSessions(of: id, credentials, txn)
         try await txn.remove(user)
         txn.delete(.credentials(id))
-        if user.roles.handlesCases { txn.delete(AgentIndex.key(of: id)) }
+        if user.roles.handlesCases {
+            txn.delete(AgentIndex.key(of: id))
+            try await txn.handOverWork(of: id, in: nil)
+        }
         let now = try await txn.now()
         var erasure = Erasure(id, name: user.profile.name, username: user.username.description, by: requester, at: now)
         // Requests for a password reset wait there.

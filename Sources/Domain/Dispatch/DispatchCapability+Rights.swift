@@ -43,6 +43,7 @@ extension DispatchCapability: RightsProvider {
     private static func owners(affectedBy holder: RightsHolder, _ snapshot: Snapshot) async throws -> [OrderKeys.Owner]
     {
         switch holder {
+        case .endedRole: return []
         case .organization(let id): return [.organization(id)]
         case .user(let id):
             let managed = try await snapshot.responsibilities(of: id, atLeast: .manager)

@@ -16,6 +16,9 @@ extension Accounts {
                 try await record(ifAdmin: .adminBlocked, ifOwner: .ownerBlocked, user, actor, txn)
                 try await txn.save(UserBlock(user, by: actor.user, since: txn.now()), replacing: nil)
                 try await txn.sweepRights(of: .user(user), at: services.now)
+                if try await txn.user(user)?.roles.handlesCases == true {
+                    try await txn.handOverWork(of: user, in: nil)
+                }
             }
             return try await Self.endSessions(of: user, credentials, txn)
         }.value

@@ -1,12 +1,16 @@
 package import DomainCore
 package import KVStore
 
-/// Whose rights an admin has ended or restored.
+/// Whose rights have ended or were restored.
 package enum RightsHolder: Hashable, Sendable {
     /// A user who was blocked or unblocked.
     case user(UserID)
     /// An organization that was hidden or shown.
     case organization(OrganizationID)
+    /// A user who has lost a role. Only handovers get it.
+    case endedRole(EndedRole)
+
+    fileprivate var role: EndedRole? { if case .endedRole(let role) = self { role } else { nil } }
 }
 
 /// Brings a capability's records in line with a holder's rights, one page for each commit.
@@ -21,6 +25,7 @@ package struct RightsSweep: Sendable {
     /// Stored in jobs, so it is unique and never changes.
     package let name: String
     let step: Step
+    var isHandover = false
 
     package init(_ name: String, step: @escaping Step) {
         self.name = name
@@ -33,7 +38,8 @@ package struct RightsSweep: Sendable {
         precondition(Set(sweeps.map(\.name)).count == sweeps.count, "sweeps have distinct names")
         return JobHandler.commit(RightsChanged.self) { job, run in
             guard let name = job.sweep else {
-                let first = zip(sweeps, try await run.mint(max(1, sweeps.count))).map {
+                let started = sweeps.filter { $0.isHandover == (job.holder.role != nil) }
+                let first = zip(started, try await run.mint(max(1, started.count))).map {
                     RightsChanged(job.holder, sweep: $0.name, revision: $1)
                 }
                 return { txn in for page in first { try txn.schedule(page, at: job.home, due: run.now) } }
@@ -52,7 +58,7 @@ package struct RightsSweep: Sendable {
     }
 }
 
-/// Starts every `RightsSweep` after a user was blocked or an organization hidden, or runs one page of a sweep.
+/// Starts the sweeps after a user was blocked, an organization hidden or a role ended, or runs one page of a sweep.
 struct RightsChanged: Job {
     static let kind = JobKind(108, "rights-changed")
     let holder: RightsHolder
@@ -66,6 +72,7 @@ struct RightsChanged: Job {
         switch holder {
         case .user(let id): id.rawValue
         case .organization(let id): id.rawValue
+        case .endedRole(let role): role.user.rawValue
         }
     }
 
@@ -80,9 +87,14 @@ struct RightsChanged: Job {
 
     init(from reader: inout RecordReader) throws(RecordError) {
         let id = try reader.number(1)
-        holder = try reader.flag(2) ? .user(UserID(id)) : .organization(OrganizationID(id))
+        let isUser = try reader.flag(2)
         sweep = try reader.text(ifPresent: 3)
         cursor = try reader.bytes(ifPresent: 4)
+        if try reader.flag(ifPresent: 5) == true {
+            holder = .endedRole(EndedRole(user: UserID(id), organization: try reader.id(ifPresent: 6)))
+        } else {
+            holder = isUser ? .user(UserID(id)) : .organization(OrganizationID(id))
+        }
     }
 
     func write(to writer: inout RecordWriter) {
@@ -90,6 +102,9 @@ struct RightsChanged: Job {
         writer.flag(2, holder == .user(UserID(subject)))
         writer.text(3, sweep)
         writer.bytes(4, cursor)
+        guard let role = holder.role else { return }
+        writer.flag(5, true)
+        writer.id(6, role.organization)
     }
 }
 

@@ -228,6 +228,7 @@ public struct Accounts: Sendable {
             try await services.recordSensitive(action, by: actor.user, subject: id.rawValue, in: transaction)
             var user = old
             user.roles = roles
+            if old.roles.handlesCases, !roles.handlesCases { try await transaction.handOverWork(of: id, in: nil) }
             try await transaction.updateAgentIndex(user)
             user.updatedAt = try await transaction.now()
             try await transaction.save(user, replacing: old)

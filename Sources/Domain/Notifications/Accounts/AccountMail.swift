@@ -1,5 +1,5 @@
 internal import DomainAccounts
-internal import DomainCore
+package import DomainCore
 internal import KVStore
 
 /// Adds links and codes to a notification when it is sent. They are not stored with it, so the inbox cannot show them.
@@ -75,5 +75,15 @@ extension NotificationsCapability {
         )
         content.paragraphs = ["\(label)\n\(mail.settings.siteURL)/organizations/\(mail.subject.id)/team"]
         return content
+    }
+}
+
+extension TemplateCatalog {
+    /// Returns whether a `Message-ID`, without angle brackets, is that of a mail to a user about their account.
+    package func isAccountMail(_ messageID: String, in view: some RecordView) async throws -> Bool {
+        guard let number = UInt64(messageID.prefix { $0 != "@" }),
+            let delivery = try await view.delivery(DeliveryID(number))
+        else { return false }
+        return all.contains { $0.name == delivery.kind && $0.topic == .account }
     }
 }

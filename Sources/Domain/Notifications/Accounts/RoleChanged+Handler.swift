@@ -3,14 +3,16 @@ internal import DomainCore
 internal import KVStore
 
 extension RoleChanged {
-    /// Announces the change, and pauses the webhooks of a former manager.
+    /// Announces the change, pauses the webhooks of a former manager, and hands over their work.
     static func handler() -> JobHandler {
         JobHandler.commit(RoleChanged.self) { job, run in
             let witnesses = try await run.snapshot.unblocked(job.witnesses)
             let revision = witnesses.isEmpty ? 0 : try await run.mint(1)[0]
             return { txn in
                 try await job.announce(to: witnesses, revision: revision, at: run.now, in: txn)
-                if job.isDismissal { try await job.pauseWebhooks(at: run.now, in: txn) }
+                guard job.isDismissal else { return }
+                try await job.pauseWebhooks(at: run.now, in: txn)
+                try await txn.handOverWork(of: job.user, in: job.organization)
             }
         }
     }

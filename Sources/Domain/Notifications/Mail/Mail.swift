@@ -34,8 +34,11 @@ struct Mail: Sendable {
     var message: [UInt8] {
         let domain = from.address.split(separator: "@").last.map { String($0) } ?? "localhost"
         let boundary = "gala-\(id)"
+        let subject = content.subject ?? subject
+        let names = [content.author.map { String($0.prefix(60)) } ?? "", content.senderName ?? from.name]
+        let name = names.filter { !$0.isEmpty }.joined(separator: " - ")
         var lines = [
-            "From: \(Self.mailbox(.init(name: content.senderName ?? from.name, address: from.address)))",
+            "From: \(Self.mailbox(.init(name: name, address: from.address)))",
             "To: \(to)",
             "Subject: \(Self.encoded(subject))",
             "Date: \(date.mailText)",
@@ -43,7 +46,8 @@ struct Mail: Sendable {
         ]
         if let own = content.messageID.flatMap(MailContent.bracketed) { lines[lines.count - 1] = "Message-ID: \(own)" }
         lines += (content.fields + fields).map { "\($0.name): \($0.value)" }
-        lines += ["Auto-Submitted: auto-generated", "MIME-Version: 1.0"]
+        lines.append(content.author == nil ? "Auto-Submitted: auto-generated" : "X-Auto-Response-Suppress: OOF")
+        lines.append("MIME-Version: 1.0")
         // Neither boundary may begin with the other (RFC 2046, section 5.1.1).
         let outer = "files-\(boundary)"
         if !content.attachments.isEmpty {

@@ -24,7 +24,8 @@ struct MailBody {
     }
 
     var plain: String {
-        let parts = [text] + content.paragraphs + [signature.joined(separator: "\n")] + content.footnotes
+        let body = [content.replyMarker ?? "", text] + content.paragraphs
+        let parts = body + [signature.joined(separator: "\n")] + content.footnotes
         return parts.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
     }
 
@@ -39,6 +40,7 @@ struct MailBody {
             otherLinks: "color:\(accent)"
         )
         let quiet = "color:\(Self.soft)"
+        let marker = content.replyMarker.map { "<p style=\"font-size:13px;\(quiet)\">\($0.htmlEscaped)</p>\n" } ?? ""
         let footer =
             Self.paragraph(signature.map(\.htmlEscaped))
             + paragraphs(content.footnotes, firstLink: quiet, otherLinks: quiet)
@@ -48,7 +50,7 @@ struct MailBody {
             <meta name="viewport" content="width=device-width"><title>\(subject.htmlEscaped)</title></head>
             <body style="margin:0;background:#fff;color:\(Self.ink)">
             <div style="max-width:36em;margin:auto;padding:16px;font:16px/1.5 sans-serif;word-break:break-word">
-            \(header)\(body)<div style="margin-top:32px;font-size:13px;\(quiet)">
+            \(marker)\(header)\(body)<div style="margin-top:32px;font-size:13px;\(quiet)">
             \(footer)</div></div>
             </body></html>
 

@@ -28,6 +28,12 @@ package struct MailContext: Sendable {
 package struct MailContent: Sendable {
     /// Values for placeholders in the template's mail text.
     package var arguments: [String: String] = [:]
+    /// Replaces the template's title.
+    package var subject: String?
+    /// The person who wrote the text. `From` names them, and the mail is not marked as automatic (RFC 3834, section 5.2).
+    package var author: String?
+    /// A line above everything else, by which the quotation of this mail is found in a reply.
+    package var replyMarker: String?
     package var replyTo: String?
     /// Replaces the id that is derived from the delivery. It must be the same in every attempt.
     ///

@@ -1,0 +1,58 @@
+package import DomainCore
+package import KVStore
+
+extension FeatureLevel {
+    /// The end of a role hands over its holder's work.
+    package static let handovers: FeatureLevel = 7
+}
+
+/// A role in which a user may have left work.
+package struct EndedRole: Hashable, Sendable {
+    package let user: UserID
+    /// The organization that they managed, or nil for the site's role of a support agent.
+    package let organization: OrganizationID?
+}
+
+extension RightsSweep {
+    /// Returns a sweep that runs after a role has ended. The user may have it again by then.
+    package static func handover(
+        _ name: String,
+        step:
+            @escaping @Sendable (EndedRole, _ cursor: [UInt8]?, JobRun) async throws -> (
+                changes: JobChanges, next: [UInt8]?
+            )?
+    ) -> RightsSweep {
+        var sweep = RightsSweep(name) { holder, cursor, run in
+            guard case .endedRole(let role) = holder else { return nil }
+            return try await step(role, cursor, run)
+        }
+        sweep.isHandover = true
+        return sweep
+    }
+}
+
+extension Transaction {
+    /// Starts the handovers of all capabilities after the commit.
+    ///
+    /// - Parameter organization: See ``EndedRole/organization``.
+    package func handOverWork(of user: UserID, in organization: OrganizationID?) async throws(TransactionError) {
+        guard level >= .handovers else { return }
+        let role = EndedRole(user: user, organization: organization)
+        // One commit may end several roles of a user, or also start their other sweeps with the plain timestamp.
+        let revision = try await startTimestamp().rawValue ^ (organization?.rawValue ?? .max)
+        let job = RightsChanged(.endedRole(role), revision: revision)
+        let due = try await now()
+        // A batch of jobs may end the same role twice. An insert after a deletion has no condition.
+        cancel(job, at: job.home, due: due)
+        try schedule(job, at: job.home, due: due)
+    }
+}
+
+extension RecordView {
+    /// Returns who takes over a former organizer's work: an owner, or else a manager, preferably one who has accepted.
+    package func successor(in organization: OrganizationID) async throws(TransactionError) -> UserID? {
+        let all = try await staff(of: organization, atLeast: .manager, for: .standingGrant)
+        let candidates = all.contains(where: \.isAccepted) ? all.filter(\.isAccepted) : all
+        return (candidates.first { $0.role == .owner } ?? candidates.first)?.user
+    }
+}
