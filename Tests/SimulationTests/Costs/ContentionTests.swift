@@ -68,6 +68,44 @@ import Testing
         }
     }
 
+    @Test func aBurstOnOneSequenceNumberRetriesOnceEach() throws {
+        let cluster = try MeteredCluster()
+        let database = Database(cluster)
+        try cluster.run {
+            try await withThrowingTaskGroup(of: Int.self) { group in
+                for _ in 0..<60 { group.addTask { try await Self.increment(in: database) } }
+                for try await attempts in group { #expect(attempts <= 2) }
+            }
+            expect(try await database.transact { try await $0.bytes(Self.domain[0]) }.value == [60])
+        }
+    }
+
+    /// Returns the number of attempts.
+    private static func increment(in database: Database) async throws -> Int {
+        var attempts = 0
+        _ = try await database.transact { transaction in
+            attempts += 1
+            let last = try await transaction.bytes(domain[0])?.first ?? 0
+            transaction.put([last + 1], at: domain[0])
+        }
+        return attempts
+    }
+
+    @Test func aWaiterThatTimesOutLeavesTheRetryQueue() throws {
+        let cluster = try MeteredCluster()
+        let key = Self.domain[0]
+        try cluster.run {
+            var first = RetryPermit()
+            try await first.acquire(for: key, from: cluster, until: cluster.now + .seconds(1))
+            await #expect(throws: TransactionError.conflict(key: key)) {
+                var second = RetryPermit()
+                try await second.acquire(for: key, from: cluster, until: cluster.now + .seconds(1))
+            }
+            first.release()
+            try await first.acquire(for: key, from: cluster, until: cluster.now + .seconds(1))
+        }
+    }
+
     @Test func aCommitThatIsOnlyLateIsNoConflict() throws {
         let cluster = try MeteredCluster()
         let database = Database(cluster)

@@ -67,6 +67,7 @@ final class Transactions {
     var copies = CopyAdmission()
     var recordHorizon = RecordHorizon()
     var writeQueue = WriteQueue<QueuedWrite>()
+    var retryQueues = RetryQueues()
 
     struct Alarm: Comparable {
         let tick: Int
@@ -174,6 +175,7 @@ final class Transactions {
         keepTime()
         expireTimestampCallers()
         expireAttempts()
+        failRetryWaiters(through: now.tick)
         continueCopyAdmission()
         continueCollection()
         continueFeeds(of: visited)
@@ -192,6 +194,7 @@ final class Transactions {
             if let own = running[number] { carryOut(own) { $0.giveUp() } }
         }
         endFollowing()
+        failRetryWaiters(through: .max, with: .stopping)
         failTimestampCallers(through: .max, with: .stopping)
         for own in led { stepDown(own.partition) }
     }

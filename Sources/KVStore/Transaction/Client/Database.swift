@@ -37,6 +37,8 @@ public struct Database: Sendable {
         var attempt = backend.attempt(age: nil)
         var timeoutError = TransactionError.overloaded
         var contention = Contention()
+        var permit = RetryPermit()
+        defer { permit.release() }
         let scope = ReadScope.of(self)
         while true {
             let transaction = Transaction(
@@ -58,6 +60,10 @@ public struct Database: Sendable {
                 if !key.isEmpty { timeoutError = .conflict(key: key) }
                 guard backend.remaining(until: deadline) > .zero else { throw timeoutError }
                 contention.noteConflict(on: key, of: transaction)
+                if key.first == KeySpace.domain, transaction.rewrites(key) {
+                    try await permit.acquire(for: key, from: backend, until: deadline)
+                    scope?.discard()
+                }
             }
             attempt = backend.attempt(age: attempt.age)
         }

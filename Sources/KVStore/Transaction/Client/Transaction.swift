@@ -244,6 +244,9 @@ public final class Transaction {
 
     // MARK: Locks
 
+    /// Whether the transaction has both read and written a key.
+    func rewrites(_ key: [UInt8]) -> Bool { changes[key] != nil && readValues[HashedKey(key)] != nil }
+
     /// Returns the scanned range that a conflict on `key` has invalidated, if later attempts should lock it.
     ///
     /// The domain's ranges are not locked, so that no scan delays a donation. Neither is a range into which the
