@@ -19,6 +19,8 @@ import Testing
             try files.put(first)
             try await withServer(files.tls) { port in
                 expect(try await shown(port) == first.node)
+                try files.put(second.certificate, first.key)
+                expect(try await shown(port) == first.node)
                 try files.put(second)
                 expect(try await shown(port) == second.node)
             }
@@ -94,6 +96,7 @@ import Testing
                 }
             }
             .connect(host: "127.0.0.1", port: port).get()
+        channel.closeFuture.whenComplete { _ in seen.fail(ChannelError.eof) }
         let certificate = try await seen.futureResult.get()
         try await channel.close()
         return NodeCertificate.hostNames(in: certificate).first

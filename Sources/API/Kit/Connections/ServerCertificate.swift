@@ -51,7 +51,10 @@ final class ServerCertificate: Sendable {
     /// Returns a TLS configuration that fetches the current certificate for each handshake.
     func configuration() throws -> TLSConfiguration {
         var configuration = Self.configuration(of: state.withLockedValue { $0.identity })
-        configuration.sslContextCallback = { [self] _, promise in promise.succeed(current().handshake) }
+        configuration.sslContextCallback = { [self] _, promise in
+            // This callback runs inside the handshake, which would take BoringSSL's error about an unusable key for its own.
+            promise.futureResult.eventLoop.execute { promise.succeed(self.current().handshake) }
+        }
         return configuration
     }
 
