@@ -439,8 +439,9 @@ enum Build: String {
     /// `-Onone`, which compiles in a third of the time: commands, set-up, and what only staff wait for.
     static let coldModules: Set = [
         "APIAccounts", "APIBooks", "APIConsole", "APIDispatch", "APIDocumentation", "APIOffice", "APIOrganizers",
-        "APITestSupport", "DomainMeetings", "DomainSupport", "GalaCertificates", "GalaServer", "GalactlKit",
-        "RaftScripts", "SimulationTestSupport", "TestAssertions",
+        "APITestSupport", "DomainCharities", "DomainCommitments", "DomainDonors", "DomainMeetings", "DomainPayments",
+        "DomainSupport", "GalaCertificates", "GalaServer", "GalactlKit", "RaftScripts", "SimulationTestSupport",
+        "TestAssertions",
     ]
 
     /// All other modules are optimized for size.
