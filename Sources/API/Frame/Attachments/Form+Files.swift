@@ -21,7 +21,7 @@ extension Form {
         .sorted { $0.id < $1.id }
     }
 
-    /// Lists an entity's present files. Call it only for a GET request, or it undoes the user's removals.
+    /// Lists an entity's present files. Call it in the fill function of ``editing(_:)``.
     package mutating func keep(_ files: [AttachedFile]) {
         for file in files { put(file.name, for: Self.prefix + file.id.description) }
     }

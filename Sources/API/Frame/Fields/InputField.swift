@@ -128,7 +128,9 @@ extension InputField: AnyInputField {
     }
 
     package func suggest(_ model: Model, in form: inout Form, at event: Event?) {
-        guard let control, let value = get(model) else { return }
+        guard let control else { return }
+        form.describe(control.name, label: control.label())
+        guard let value = get(model) else { return }
         // Browsers omit an unticked box, so a form that was sent keeps its boxes as they are.
         if rule is FlagRule, form.isTicked("token") { return }
         let field = FieldContext(name: control.name, label: control.label(), event: event)

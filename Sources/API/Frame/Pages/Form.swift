@@ -30,10 +30,12 @@ package struct Form: Sendable {
         /// The field's label on the page.
         let label: String
         package let detail: String
+        /// The value that somebody else has saved, if the error is a conflict.
+        var savedText: String?
     }
 
-    private var values: [String: String]
-    package private(set) var faults: [FieldError] = []
+    var values: [String: String]
+    package internal(set) var faults: [FieldError] = []
     /// A form-level error message, shown above the fields.
     package private(set) var notice: String?
     /// The attempt id: an idempotency key shared by all submissions of this form.
@@ -42,12 +44,18 @@ package struct Form: Sendable {
     package let token: String
     /// The maximum size of a file; nil if the form takes no files.
     var fileBytesLimit: Int?
+    /// Nil unless the form edits a shared record. See ``editing(_:)``.
+    var baseline: FormBaseline? {
+        didSet { values[FormBaseline.field] = baseline?.encoded }
+    }
+    var mergeRules = MergeRules()
 
     /// Creates a form, and generates an attempt id unless `values` contains a valid one.
     ///
     /// - Parameter values: The initial field values.
     package init(for visitor: Visitor, _ values: [String: String] = [:]) {
         self.values = values
+        baseline = values[FormBaseline.field].map(FormBaseline.init(encoded:))
         token = visitor.formToken
         if !(1...64).contains(attempt.utf8.count) { put(RequestIdentity.minted(), for: "attempt") }
     }

@@ -10,7 +10,9 @@ internal import Synchronization  // impure: the tasks of one request share its s
 /// the entry of a ``SensitiveAction``, it gets no other.
 package final class AdminWrite: CommitHook {
     /// Nil unless an admin's request that may write is running.
-    package static var current: AdminWrite? { Database.commitHook as? AdminWrite }
+    package static var current: AdminWrite? {
+        Database.commitHook as? AdminWrite ?? (Database.commitHook as? CommitPrecondition)?.adminWrite
+    }
 
     /// The name of all its entries.
     package static let actionName = "admin-write"

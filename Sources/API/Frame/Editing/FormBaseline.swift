@@ -1,0 +1,31 @@
+internal import APIKit
+internal import APIPlatform
+
+/// The stored values that a form was showing, as one digest for each field that was not empty.
+///
+/// It travels in a hidden field, as a query string that `page.js` reads too. It is not signed: by forging it, users can
+/// only overwrite fields that they may change anyway.
+struct FormBaseline: Equatable, Sendable {
+    static let field = "baseline"
+    private static let digestBytes = 9
+
+    var digests: [String: String] = [:]
+
+    init(of stored: Form) {
+        for field in stored.hidden { digests[field.name] = Self.digest(field.value) }
+    }
+
+    init(encoded: String) { digests = URLText.fields(encoded).filter { !$0.value.isEmpty } }
+
+    /// Never empty, because a sign-in does not carry empty fields.
+    var encoded: String {
+        let pairs = digests.map { "\(URLText.encoded($0.key))=\($0.value)" }
+        return pairs.isEmpty ? "empty" : pairs.sorted().joined(separator: "&")
+    }
+
+    func matches(_ text: String?, in name: String) -> Bool { digests[name] == text.map(Self.digest) }
+
+    private static func digest(_ text: String) -> String {
+        Base64.encodeForAddresses(Array(BodyDigest.of(.string(text)).prefix(digestBytes)))
+    }
+}
