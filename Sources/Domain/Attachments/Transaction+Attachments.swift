@@ -73,6 +73,16 @@ extension Transaction {
         }
     }
 
+    /// Gives bound files another owner, in the commit that moves their ids to it.
+    package func transferAttachments(_ ids: [AttachmentID], to owner: AttachmentOwner) async throws(TransactionError) {
+        for id in ids {
+            guard let old = try await attachment(id), old.state == .bound else { continue }
+            var file = old
+            file.owner = owner
+            try await save(file, replacing: old)
+        }
+    }
+
     /// Hides files at once. A job deletes their content.
     package func removeAttachments(_ ids: [AttachmentID]) async throws(TransactionError) {
         for id in ids {

@@ -64,6 +64,8 @@ package struct Meeting: Record, Hashable {
     package let createdAt: Instant
     package var updatedAt: Instant
     /// The occurrences that differ from the rule, in the rule's order. Empty for a single meeting.
+    ///
+    /// A cancelled one may be outside the rule, which dropped it while it had notes.
     package var changes: [OccurrenceChange] = []
     /// Counts the changes of ``OccurrenceNotes``, so that each gives this record a new version.
     var notesRevision: UInt64 = 0
@@ -77,9 +79,18 @@ package struct Meeting: Record, Hashable {
     var backdatedAt: Instant?
     /// Set by an admin. Attendees can then neither read the meeting nor get mail about it.
     package var isHidden = false
+    /// The earlier details of a series that occurrences were held with, oldest first.
+    var heldDetails: [SeriesDetails] = []
+    /// The organizers who took the meeting over from its creator, the latest last.
+    var successors: [UserID] = []
     package var unknownFields = UnknownFields()
 
     package var wasCancelled: Bool { cancelledAt != nil }
+
+    /// The organizer who is notified of answers and messages.
+    package var host: UserID { successors.last ?? creator }
+    /// Everybody who is or was the ``host``.
+    var hosts: [UserID] { [creator] + successors }
 
     package init(
         id: MeetingID,
@@ -136,6 +147,8 @@ package struct Meeting: Record, Hashable {
         awaitsAttendees = try reader.flag(ifPresent: 28) ?? false
         backdatedAt = try reader.instant(ifPresent: 29)
         isHidden = try reader.flag(ifPresent: 30) ?? false
+        heldDetails = try reader.records(31)
+        successors = try reader.numbers(32).map { UserID($0) }
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -169,6 +182,8 @@ package struct Meeting: Record, Hashable {
         writer.flag(28, awaitsAttendees ? true : nil)
         writer.instant(29, backdatedAt)
         writer.flag(30, isHidden ? true : nil)
+        writer.records(31, heldDetails)
+        writer.numbers(32, successors.map(\.rawValue))
     }
 }
 
@@ -184,6 +199,8 @@ package struct OccurrenceChange: Record, Hashable {
     /// Whether the occurrence has ``OccurrenceNotes``.
     package var hasNotes = false
     package var cancelReason: String?
+    /// The meeting's sequence when this occurrence alone last got a new time, even if that was the rule's time again.
+    var timeSequence: UInt64?
     package var unknownFields = UnknownFields()
 
     package init(_ occurrence: LocalDateTime) { self.occurrence = occurrence }
@@ -197,6 +214,7 @@ package struct OccurrenceChange: Record, Hashable {
         isCancelled = try reader.flag(ifPresent: 6) ?? false
         hasNotes = try reader.flag(ifPresent: 7) ?? false
         cancelReason = try reader.text(ifPresent: 8)
+        timeSequence = try reader.number(ifPresent: 9)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -208,14 +226,16 @@ package struct OccurrenceChange: Record, Hashable {
         writer.flag(6, isCancelled ? true : nil)
         writer.flag(7, hasNotes ? true : nil)
         writer.text(8, cancelReason)
+        writer.number(9, timeSequence)
     }
 }
 
-/// The agenda and minutes of one occurrence. They are a separate record because those of a long series would exceed the
-/// size limit of a value.
+/// The agenda, minutes and files of one occurrence. They are a separate record because those of a long series would
+/// exceed the size limit of a value.
 package struct OccurrenceNotes: Record, Hashable {
     package var agenda: String?
     package var minutes: String?
+    package var attachments: [AttachmentID] = []
     package var unknownFields = UnknownFields()
 
     package init() {}
@@ -223,10 +243,12 @@ package struct OccurrenceNotes: Record, Hashable {
     package init(from reader: inout RecordReader) throws(RecordError) {
         agenda = try reader.text(ifPresent: 1)
         minutes = try reader.text(ifPresent: 2)
+        attachments = try reader.numbers(3).map { AttachmentID($0) }
     }
 
     package func write(to writer: inout RecordWriter) {
         writer.text(1, agenda)
         writer.text(2, minutes)
+        writer.numbers(3, attachments.map(\.rawValue))
     }
 }

@@ -91,12 +91,15 @@ package struct MeetingAttendee: Record, Hashable {
         occurrenceAnswers.filter { $0.occurrence.date == occurrence?.date }.max { $0.sequence < $1.sequence }
     }
 
-    /// Returns whether the meeting got a new time after that answer was given.
+    /// Returns whether the meeting or the occurrence got a new time after that answer was given.
     package func isOutdated(for occurrence: LocalDateTime? = nil, in meeting: Meeting) -> Bool {
-        if let own = exception(for: occurrence) {
-            return own.sequence < meeting.timeSequence
-        }
-        return answer != .invited && answeredSequence < meeting.timeSequence
+        let sequence = exception(for: occurrence)?.sequence ?? answeredSequence
+        return answer(for: occurrence) != .invited && sequence < meeting.timeSequence(for: occurrence)
+    }
+
+    /// Returns the answer that applies, or `invited` if it is outdated.
+    package func currentAnswer(for occurrence: LocalDateTime?, in meeting: Meeting) -> MeetingAnswer {
+        isOutdated(for: occurrence, in: meeting) ? .invited : answer(for: occurrence)
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {

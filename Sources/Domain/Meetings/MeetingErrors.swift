@@ -37,12 +37,21 @@ extension DomainError {
 extension FeatureLevel {
     /// Extended recurrence rules, split series, hidden meetings, reasons, attendees' messages and feedback requests.
     static let meetingRevisions: FeatureLevel = 4
+    /// Files and time sequences of occurrences, held details, occurrences outside the rule, and successors.
+    static let meetingDates: FeatureLevel = 7
 
     func requireMeetingRevisions() throws(DomainError) { if self < .meetingRevisions { throw .upgradeNotFinished } }
 }
 
 extension Meeting {
     func requireNotArchived() throws(DomainError) { if status == .archived { throw .meetingArchived } }
+
+    func requireChangesWithinLimits() throws(DomainError) {
+        let bytes = (changes.map(\.encoded.count) + heldDetails.map(\.encoded.count)).reduce(0, +)
+        guard changes.count <= MeetingLimits.exceptions, bytes <= MeetingLimits.changesBytes else {
+            throw .tooManyOccurrenceChanges
+        }
+    }
 
     func requireScheduled() throws(DomainError) {
         try requireNotArchived()

@@ -21,6 +21,8 @@ package struct MeetingFact: Job, Hashable {
         case feedbackDue(occurrence: LocalDateTime)
         /// The fact has the number of the ``AttendeeMessage``.
         case wrote(AttendeeID)
+        /// The series now ends before this occurrence. If it is continued, a later part has the remaining ones.
+        case shortened(from: LocalDateTime, isContinued: Bool)
     }
 
     package let meeting: MeetingID
@@ -46,7 +48,7 @@ package struct MeetingFact: Job, Hashable {
 
     private enum Tag: UInt64 {
         case invited = 1
-        case removed, changed, cancelled, reminder, answered, revised, entered, feedbackDue, wrote
+        case removed, changed, cancelled, reminder, answered, revised, entered, feedbackDue, wrote, shortened
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
@@ -64,6 +66,8 @@ package struct MeetingFact: Job, Hashable {
         case .entered: change = .entered(try reader.id(6), occurrence: try reader.localTime(ifPresent: 8))
         case .feedbackDue: change = .feedbackDue(occurrence: try reader.localTime(8))
         case .wrote: change = .wrote(try reader.id(6))
+        case .shortened:
+            change = .shortened(from: try reader.localTime(8), isContinued: try reader.flag(ifPresent: 9) ?? false)
         case .answered:
             change = .answered(try reader.id(6), try reader.choice(7), occurrence: try reader.localTime(ifPresent: 8))
         }
@@ -104,6 +108,10 @@ package struct MeetingFact: Job, Hashable {
         case .wrote(let attendee):
             writer.choice(5, Tag.wrote)
             writer.id(6, attendee)
+        case .shortened(let occurrence, let isContinued):
+            writer.choice(5, Tag.shortened)
+            writer.localTime(8, occurrence)
+            writer.flag(9, isContinued ? true : nil)
         case .answered(let attendee, let answer, let occurrence):
             writer.choice(5, Tag.answered)
             writer.id(6, attendee)

@@ -14,6 +14,12 @@ package enum MeetingKeys {
         notes(of: id).appending(number(occurrence))
     }
 
+    static func heldAgendas(of id: MeetingID) -> DomainKey { rows(.heldAgendas, of: id) }
+
+    static func heldAgenda(until: LocalDateTime, of id: MeetingID) -> DomainKey {
+        heldAgendas(of: id).appending(number(until))
+    }
+
     /// Also for queries, which scan the rows in their own batches.
     package static func attendees(of id: MeetingID) -> DomainKey { rows(.meetingAttendees, of: id) }
 

@@ -5,7 +5,7 @@ internal import DomainCore
 ///
 /// - The `accepted` answers fit the capacity, and the counters equal the answers and the feedback.
 /// - A meeting that is not archived has a timer, whose job exists.
-/// - Attendees and their index entries agree, and changes concern occurrences of the series.
+/// - Attendees and their index entries agree, and a change outside the series is a cancellation.
 ///
 /// A home's jobs are in its first bucket, and a meeting precedes its other records in its own bucket.
 struct MeetingRule: VerificationRule {
@@ -60,6 +60,14 @@ struct MeetingRule: VerificationRule {
                     meeting.changes.contains { $0.hasNotes && MeetingKeys.notes($0.occurrence, of: id) == notes }
                 }
             ]
+        case .heldAgendas:
+            let id = MeetingID(try key.number())
+            let agenda = MeetingKeys.heldAgendas(of: id).appending(try key.number())
+            return [
+                Expectation(Self.rule, MeetingKeys.meeting(id), "meeting \(id) of an earlier agenda") {
+                    (meeting: Meeting) in meeting.heldAgendaKeys.contains(agenda)
+                }
+            ]
         case .meetingAttendees: return try check(attendee: item, of: known(&key))
         case .meetingAnswerCounts:
             let (id, answer) = (try known(&key), try key.number())
@@ -90,7 +98,8 @@ struct MeetingRule: VerificationRule {
         count += 1
         sums[id] = Sums(capacity: meeting.capacity)
         let timetable = MeetingTimetable(meeting)
-        if meeting.changes.contains(where: { meeting.recurrence == nil || !timetable.series.contains($0.occurrence) }) {
+        let fitsRule = meeting.changes.allSatisfy { $0.isCancelled || timetable.series.contains($0.occurrence) }
+        if meeting.recurrence == nil ? !meeting.changes.isEmpty : !fitsRule {
             report.breach(Self.rule, "meeting \(id) has a change for an occurrence that is not in its series")
         }
         let label = "the timer of meeting \(id)"
@@ -106,7 +115,10 @@ struct MeetingRule: VerificationRule {
                 [organization = meeting.organization] (part: Meeting) in part.organization == organization
             }
         }
-        return [timer] + parts
+        let agendas = meeting.heldAgendaKeys.map { key in
+            Expectation(Self.rule, key, "an earlier agenda of meeting \(id)") { (_: OccurrenceNotes) in true }
+        }
+        return [timer] + parts + agendas
             + meeting.changes.filter(\.hasNotes).map { change in
                 let label = "the notes of \(change.occurrence) of meeting \(id)"
                 return Expectation(Self.rule, MeetingKeys.notes(change.occurrence, of: id), label) {

@@ -20,6 +20,7 @@ extension Table {
     static let meetingsOfAddresses = Table.extended(90)
     static let attendeeMessages = Table.extended(91)
     static let messagesOfMeetings = Table.extended(92)
+    static let heldAgendas = Table.extended(374)
 }
 
 extension Meeting: TableRecord {
@@ -93,6 +94,13 @@ extension MeetingsCapability {
             .occurrenceNotes,
             "occurrence-notes",
             key: "meeting │ occurrence",
+            value: .record(OccurrenceNotes.self),
+            personalData: .erased("those of a personal meeting are deleted")
+        ),
+        TableDeclaration(
+            .heldAgendas,
+            "meeting-held-agendas",
+            key: "meeting │ local time until which it applied",
             value: .record(OccurrenceNotes.self),
             personalData: .erased("those of a personal meeting are deleted")
         ),

@@ -119,7 +119,14 @@ extension Meetings {
             }
             if timetable.isOver(at: now) { try meeting.take(.end, at: now) }
         } else if let archiveAt = state.archiveAt, archiveAt <= now {
-            try meeting.take(.archive, at: now)
+            // The minutes of an earlier part stay editable while the series goes on.
+            if meeting.status == .ended,
+                try await txn.parts(after: meeting).contains(where: { $0.status == .scheduled })
+            {
+                state.archiveAt = now.advanced(by: .seconds(86_400 * max(1, settings[.meetingArchiveDays])))
+            } else {
+                try meeting.take(.archive, at: now)
+            }
         }
         if meeting.status != before.status {
             meeting.updatedAt = now

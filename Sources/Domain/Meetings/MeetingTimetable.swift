@@ -61,7 +61,8 @@ package struct MeetingTimetable: Sendable {
     ) -> [MeetingOccurrence] {
         let (from, to) = (from ?? Instant(milliseconds: 0), to ?? .latest)
         var found: [MeetingOccurrence] = []
-        for next in series.occurrences(startingAtOrAfter: from.advanced(by: .seconds(-60 * meeting.durationMinutes))) {
+        let longest = meeting.heldDetails.map(\.durationMinutes).reduce(meeting.durationMinutes, max)
+        for next in series.occurrences(startingAtOrAfter: from.advanced(by: .seconds(-60 * longest))) {
             if found.count == limit || next.instant >= to { break }
             if changedTimes.contains(next.local) { continue }
             let occurrence = resolve(OccurrenceChange(next.local), startingAt: next.instant)
@@ -94,6 +95,24 @@ package struct MeetingTimetable: Sendable {
         return (held.isEmpty ? changed : held).max { $0.endsAt < $1.endsAt }
     }
 
+    /// Returns the latest occurrences that have ended and were not cancelled, latest first.
+    package func held(by now: Instant, limit: Int) -> [MeetingOccurrence] {
+        var found: [MeetingOccurrence] = []
+        var bound = min(now, meeting.cancelledAt ?? now)
+        while found.count < limit, let earlier = series.last(before: bound) {
+            bound = earlier.instant
+            let occurrence = resolve(OccurrenceChange(earlier.local), startingAt: earlier.instant)
+            if !changedTimes.contains(earlier.local), occurrence.endsAt <= now { found.append(occurrence) }
+        }
+        found += changed.filter { !$0.isCancelled && $0.endsAt <= now }
+        return Array(found.sorted(by: >).prefix(limit))
+    }
+
+    /// Returns the latest occurrences that were held before the series got its current details, latest first.
+    func heldWithEarlierDetails(limit: Int) -> [MeetingOccurrence] {
+        meeting.heldDetails.last?.until.map { held(by: zone.instant(of: $0), limit: limit) } ?? []
+    }
+
     package func hasBegun(at now: Instant) -> Bool { first().map { $0.startsAt <= now } ?? false }
 
     func isOver(at now: Instant) -> Bool { last.map { $0.endsAt <= now } ?? false }
@@ -102,15 +121,16 @@ package struct MeetingTimetable: Sendable {
         let start = change.start ?? change.occurrence
         let startsAt = known ?? zone.instant(of: start)
         let isCancelledWithAll = meeting.cancelledAt.map { $0 <= startsAt } ?? false
+        let details = meeting.seriesDetails(forStart: start)
         return MeetingOccurrence(
             occurrence: change.occurrence,
             start: start,
             startsAt: startsAt,
-            durationMinutes: change.durationMinutes ?? meeting.durationMinutes,
+            durationMinutes: change.durationMinutes ?? details.durationMinutes,
             isCancelled: change.isCancelled || isCancelledWithAll,
             cancelReason: change.cancelReason ?? (isCancelledWithAll ? meeting.cancelReason : nil),
-            location: change.location ?? meeting.location,
-            link: change.link ?? meeting.link,
+            location: change.location ?? details.location,
+            link: change.link ?? details.link,
             hasNotes: change.hasNotes
         )
     }

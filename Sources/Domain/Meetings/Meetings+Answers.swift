@@ -27,16 +27,24 @@ extension Meetings {
     ///
     /// - Throws: `not-found`, also for a reader who is not invited; `invalid`, `full`, `meeting-changed`, `archived`,
     ///   `illegal-transition`.
-    @discardableResult package func answer(_ reply: MeetingReply, as caller: MeetingCaller) async throws -> MeetingView
-    {
+    @discardableResult package func answer(
+        _ reply: MeetingReply,
+        as caller: MeetingCaller,
+        scope: MeetingScope = .part
+    ) async throws -> MeetingView {
         try await record(reply) { txn, numbers in
             var view = try await view(as: caller, in: txn, at: txn.now())
-            guard var attendee = view.attendee else { throw DomainError.notFound }
-            if reply.answer != .rejected { attendee = try await txn.mergeTwin(into: attendee) }
-            if case .user(let user, _) = caller, reply.answer != .rejected {
-                attendee = try await txn.claim(attendee, for: user, in: view.meeting)
+            let others = try await otherParts(answeredBy: reply, scope, of: view, as: caller, in: txn).filter {
+                $0.attendee != nil
             }
-            view.attendee = try await apply(reply, to: attendee, enteredBy: nil, view, number: numbers[0], in: txn)
+            for part in others {
+                let number = try await services.ids.mint(1)[0]
+                _ = try await apply(MeetingReply(answer: reply.answer), as: caller, part, number: number, in: txn)
+            }
+            if others.isEmpty || view.meeting.isComing(at: view.now) {
+                view.attendee = try await apply(reply, as: caller, view, number: numbers[0], in: txn)
+            }
+            guard let attendee = view.attendee else { throw DomainError.notFound }
             if let note = reply.note, !note.isEmpty {
                 try await add(
                     AttendeeMessage(numbers[1], note, from: attendee, at: view.now),
@@ -51,22 +59,60 @@ extension Meetings {
     /// Records an answer that an organizer got in another way, and tells the attendee.
     ///
     /// - Returns: The organizer's view, with that attendee.
-    /// - Throws: As ``answer(_:as:)``, and `forbidden`, `upgrade-not-finished`.
+    /// - Throws: As ``answer(_:as:scope:)``, and `forbidden`, `upgrade-not-finished`.
     @discardableResult package func enter(
         _ reply: MeetingReply,
         for attendee: AttendeeID,
         of id: MeetingID,
-        by user: UserID
+        by user: UserID,
+        scope: MeetingScope = .part
     ) async throws -> MeetingView {
         try services.database.level.requireMeetingRevisions()
         let snapshot = try await services.database.snapshot()
         return try await record(reply) { txn, numbers in
             var view = try await organized(id, by: user, in: txn)
-            let old = try await txn.attendee(attendee, of: id)
-            let new = try await apply(reply, to: old, enteredBy: user, view, number: numbers[0], in: txn)
-            view.attendee = try await snapshot.disclosed([new]).first
+            var own = try await txn.attendee(attendee, of: id)
+            let others = try await otherParts(answeredBy: reply, scope, of: view, as: .user(user, of: id), in: txn)
+            for part in others {
+                guard let same = try await txn.counterpart(of: own, in: part.meeting.id) else { continue }
+                let (whole, number) = (MeetingReply(answer: reply.answer), try await services.ids.mint(1)[0])
+                _ = try await apply(whole, to: same, enteredBy: user, part, number: number, in: txn)
+            }
+            if others.isEmpty || view.meeting.isComing(at: view.now) {
+                own = try await apply(reply, to: own, enteredBy: user, view, number: numbers[0], in: txn)
+            }
+            view.attendee = try await snapshot.disclosed([own]).first
             return view
         }
+    }
+
+    private func otherParts(
+        answeredBy reply: MeetingReply,
+        _ scope: MeetingScope,
+        of view: MeetingView,
+        as caller: MeetingCaller,
+        in txn: Transaction
+    ) async throws -> [MeetingView] {
+        guard scope == .series, reply.occurrence == nil else { return [] }
+        return try await series(of: view, as: caller, in: txn).parts.filter {
+            $0.meeting.id != view.meeting.id && $0.meeting.isComing(at: view.now)
+        }
+    }
+
+    /// Records the caller's own answer in one part.
+    private func apply(
+        _ reply: MeetingReply,
+        as caller: MeetingCaller,
+        _ view: MeetingView,
+        number: UInt64,
+        in txn: Transaction
+    ) async throws -> MeetingAttendee {
+        guard var attendee = view.attendee else { throw DomainError.notFound }
+        if reply.answer != .rejected { attendee = try await txn.mergeTwin(into: attendee) }
+        if case .user(let user, _) = caller, reply.answer != .rejected {
+            attendee = try await txn.claim(attendee, for: user, in: view.meeting)
+        }
+        return try await apply(reply, to: attendee, enteredBy: nil, view, number: number, in: txn)
     }
 
     private func record(
@@ -94,12 +140,13 @@ extension Meetings {
     ) async throws -> MeetingAttendee {
         let meeting = view.meeting
         try meeting.requireScheduled()
-        if let seen = reply.sequence, seen < meeting.timeSequence { throw DomainError.meetingChanged }
+        let seen = min(reply.sequence ?? meeting.sequence, meeting.sequence)
+        if seen < meeting.timeSequence(for: reply.occurrence) { throw DomainError.meetingChanged }
         let occurrence = try meeting.occurrence(answeredBy: reply)
         let confirmsEntry = organizer == nil && old.isEntered(for: occurrence)
-        if old.hasGiven(reply.answer, for: occurrence, in: meeting), !confirmsEntry { return old }
+        if old.hasGiven(reply.answer, for: occurrence, seen: seen, in: meeting), !confirmsEntry { return old }
         var attendee = old
-        attendee.give(reply.answer, for: occurrence, isEntered: organizer != nil, in: meeting, at: view.now)
+        attendee.give(reply.answer, for: occurrence, seen: seen, isEntered: organizer != nil, in: meeting, at: view.now)
         try await txn.put(attendee, replacing: old, in: meeting)
         let change: MeetingFact.Change =
             organizer == nil
@@ -120,21 +167,54 @@ extension Meeting {
 }
 
 extension MeetingAttendee {
-    fileprivate func hasGiven(_ new: MeetingAnswer, for occurrence: LocalDateTime?, in meeting: Meeting) -> Bool {
-        answer(for: occurrence) == new && !isOutdated(for: occurrence, in: meeting)
-            && (occurrence == nil || exception(for: occurrence) != nil)
+    fileprivate func hasGiven(
+        _ new: MeetingAnswer,
+        for occurrence: LocalDateTime?,
+        seen: UInt64,
+        in meeting: Meeting
+    ) -> Bool {
+        guard currentAnswer(for: occurrence, in: meeting) == new else { return false }
+        if occurrence != nil { return exception(for: occurrence) != nil }
+        // Repeating the answer for a series confirms the occurrences that were moved in between.
+        return !meeting.changes.compactMap(\.timeSequence).contains { answeredSequence < $0 && $0 <= seen }
     }
 
+    /// Makes the occurrences that were held keep their answer, before the series gets another one.
+    private mutating func keepHeldAnswers(replacedBy new: MeetingAnswer, in meeting: Meeting, at now: Instant) {
+        guard meeting.recurrence != nil, answer != .invited else { return }
+        let answered = Set(occurrenceAnswers.map(\.occurrence.date))
+        let kept = MeetingTimetable(meeting).held(by: now, limit: MeetingLimits.exceptions).filter { held in
+            held.endsAt > invitedAt && !answered.contains(held.occurrence.date)
+                && (answer != new || answeredSequence < meeting.timeSequence(for: held.occurrence))
+        }
+        let all =
+            occurrenceAnswers
+            + kept.map { OccurrenceAnswer($0.occurrence, answer, sequence: answeredSequence, isEntered: isEntered) }
+        occurrenceAnswers = all.sorted { $0.occurrence < $1.occurrence }.suffix(MeetingLimits.exceptions)
+    }
+
+    /// Lets a new answer for the series replace the outdated answers for occurrences that were not held.
+    private mutating func dropOutdatedAnswers(in meeting: Meeting, at now: Instant) {
+        let timetable = MeetingTimetable(meeting)
+        occurrenceAnswers.removeAll { own in
+            guard own.sequence < meeting.timeSequence(for: own.occurrence) else { return false }
+            return timetable.occurrence(at: meeting.slot(onDateOf: own.occurrence))?.endsAt ?? .latest > now
+        }
+    }
+
+    /// - Parameter seen: The sequence that the attendee saw. The answer is outdated for occurrences that moved later.
     fileprivate mutating func give(
         _ new: MeetingAnswer,
         for occurrence: LocalDateTime?,
+        seen: UInt64,
         isEntered: Bool,
         in meeting: Meeting,
         at now: Instant
     ) {
         guard let occurrence else {
-            (answer, answeredSequence, answeredAt, self.isEntered) = (new, meeting.sequence, now, isEntered)
-            occurrenceAnswers.removeAll { $0.sequence < meeting.timeSequence }
+            keepHeldAnswers(replacedBy: new, in: meeting, at: now)
+            dropOutdatedAnswers(in: meeting, at: now)
+            (answer, answeredSequence, answeredAt, self.isEntered) = (new, seen, now, isEntered)
             return
         }
         occurrenceAnswers.removeAll { $0.occurrence.date == occurrence.date }

@@ -11,7 +11,7 @@ package enum MeetingInvitee: Hashable, Sendable {
     case guest(email: String, name: String)
 }
 
-/// The number of attendees with each answer for the whole meeting.
+/// The number of attendees with each answer.
 package struct MeetingTally: Hashable, Sendable {
     package let invited: Int64
     package let accepted: Int64
@@ -48,6 +48,7 @@ extension Meetings {
         _ invitees: [MeetingInvitee],
         to id: MeetingID,
         by user: UserID,
+        scope: MeetingScope = .part,
         once key: RequestKey?,
         answer: (Meeting, [MeetingAttendee]) -> RecordedResponse
     ) async throws -> IdempotentResult {
@@ -57,9 +58,39 @@ extension Meetings {
             // A rejected effect makes the recorded result replay, before any part is committed again.
             return try await requests.run(key, subject) { _ in throw DomainError.notFound }
         }
-        guard try await view(as: .user(user, of: id), in: snapshot).role == .organizer else {
-            throw DomainError.forbidden
+        let view = try await view(as: .user(user, of: id), in: snapshot)
+        guard view.role == .organizer else { throw DomainError.forbidden }
+        let later = scope == .series ? try await snapshot.parts(after: view.meeting) : []
+        let parts = ([view.meeting] + later).filter { $0.isComing(at: view.now) && !$0.isHidden }.map(\.id)
+        let first = parts.first ?? id
+        guard parts.count > 1 else {
+            return try await invite(invitees, to: first, by: user, .charged, in: snapshot, once: key, answer: answer)
         }
+        _ = try await invite(invitees, to: first, by: user, .charged, in: snapshot, once: nil, answer: answer)
+        do {
+            for part in parts.dropFirst() {
+                _ = try await invite(invitees, to: part, by: user, .free, in: snapshot, once: nil, answer: answer)
+            }
+            // The result is recorded last, so that repeating an interrupted request reaches the remaining parts.
+            return try await invite(invitees, to: first, by: user, .free, in: snapshot, once: key, answer: answer)
+        } catch {
+            throw TransactionError.unknown
+        }
+    }
+
+    /// Whether new guests count against the inviter's daily limit. They count once for a series.
+    private enum GuestCharge { case charged, free }
+
+    private func invite(
+        _ invitees: [MeetingInvitee],
+        to id: MeetingID,
+        by user: UserID,
+        _ charge: GuestCharge,
+        in snapshot: Snapshot,
+        once key: RequestKey?,
+        answer: (Meeting, [MeetingAttendee]) -> RecordedResponse
+    ) async throws -> IdempotentResult {
+        let subject = RequestSubject(.existingMeeting, id)
         let candidates = try await resolve(invitees, for: id, in: snapshot)
         let newGuests = try await countNewGuests(among: candidates, of: id, in: snapshot)
         let numbers = try await services.ids.mint(2 * candidates.count)
@@ -81,7 +112,7 @@ extension Meetings {
             }
             // The first part checks that all will fit. Each part pays for its own, so a retry does not pay twice.
             let needed = max(guests, attendees.isEmpty ? newGuests : 0)
-            try await admit(guests: guests, needing: needed, of: user, at: view.now, in: txn)
+            if charge == .charged { try await admit(guests: guests, needing: needed, of: user, at: view.now, in: txn) }
             if !new.isEmpty {
                 try txn.add(Int64(new.count), to: MeetingKeys.count(.invited, of: id).bytes)
                 let number = numbers[candidates.count + attendees.count]
@@ -207,28 +238,7 @@ extension Meetings {
         }
     }
 
-    // MARK: Listing and removing
-
-    /// Lists a meeting's attendees for its organizers, in the order of their first invitation.
-    ///
-    /// - Throws: `not-found`, also for other readers.
-    package func attendees(
-        of id: MeetingID,
-        for user: UserID,
-        _ page: PageRequest
-    ) async throws -> (meeting: Meeting, page: Page<MeetingAttendee>) {
-        let snapshot = try await services.database.snapshot()
-        let view = try await view(as: .user(user, of: id), in: snapshot)
-        guard view.role == .organizer else { throw DomainError.notFound }
-        let found: Page<Stored<MeetingAttendee>> = try await page.select(
-            where: { !$0.record.isRemoved },
-            in: { part throws(TransactionError) in
-                try await snapshot.records(under: MeetingKeys.attendees(of: id), part)
-            }
-        )
-        let items = try await snapshot.disclosed(found.items.map(\.record))
-        return (view.meeting, Page(items: items, places: found.places, next: found.next))
-    }
+    // MARK: Reading and removing
 
     /// - Throws: `not-found`, also for a reader who is no organizer.
     package func attendee(_ id: AttendeeID, of view: MeetingView) async throws -> MeetingAttendee {
@@ -242,17 +252,45 @@ extension Meetings {
         try await services.database.snapshot().mailStatuses(attendees.map(\.mailTracking))
     }
 
-    /// Counts the answers for a meeting that the caller has read.
-    package func tally(of view: MeetingView) async throws -> MeetingTally {
-        try await services.database.snapshot().tally(of: view.meeting.id)
-    }
-
     /// Removes an attendee and frees their place. Idempotent.
     ///
     /// A guest without an account is then erased, so they can also be removed from an archived meeting.
     ///
     /// - Throws: `not-found`, `forbidden`, `archived`.
-    package func remove(_ attendee: AttendeeID, from id: MeetingID, by user: UserID) async throws {
+    package func remove(
+        _ attendee: AttendeeID,
+        from id: MeetingID,
+        by user: UserID,
+        scope: MeetingScope = .part
+    ) async throws {
+        try await remove(attendee, fromPart: id, by: user)
+        guard scope == .series else { return }
+        do {
+            try await remove(attendee, fromOtherPartsOf: id, by: user)
+        } catch {
+            throw TransactionError.unknown
+        }
+    }
+
+    /// Reads each part after the removal from the one before, from which a split may just have copied the attendee.
+    private func remove(_ attendee: AttendeeID, fromOtherPartsOf id: MeetingID, by user: UserID) async throws {
+        var snapshot = try await services.database.snapshot()
+        let (meeting, key) = (try await snapshot.meeting(id).record, MeetingKeys.attendee(attendee, of: id))
+        guard meeting.isSplit, let removed = try await snapshot.record(MeetingAttendee.self, at: key)?.record,
+            removed.mergedInto == nil
+        else { return }
+        var next = try await snapshot.parts(of: meeting).first?.id
+        while let part = next {
+            let isArchived = try await snapshot.meeting(part).record.status == .archived
+            if let same = try await snapshot.counterpart(of: removed, in: part), same.user == nil || !isArchived {
+                try await remove(same.id, fromPart: part, by: user)
+                snapshot = try await services.database.snapshot()
+            }
+            next = try await snapshot.meeting(part).record.next
+        }
+    }
+
+    private func remove(_ attendee: AttendeeID, fromPart id: MeetingID, by user: UserID) async throws {
         let number = try await services.ids.mint(1)[0]
         let key = MeetingKeys.attendee(attendee, of: id)
         _ = try await services.database.transact { txn in
@@ -275,12 +313,6 @@ extension Meetings {
 }
 
 extension Snapshot {
-    fileprivate func tally(of id: MeetingID) async throws(TransactionError) -> MeetingTally {
-        let answers: [MeetingAnswer] = [.invited, .accepted, .rejected, .maybe]
-        let counts = try await counters(answers.map { MeetingKeys.count($0, of: id) })
-        return MeetingTally(invited: counts[0], accepted: counts[1], rejected: counts[2], maybe: counts[3])
-    }
-
     /// Returns the users that the invitees name, by folded username. Unknown and erased ones are omitted.
     fileprivate func users(namedIn invitees: [MeetingInvitee]) async throws -> [String: User] {
         let names = invitees.compactMap { invitee -> Username? in

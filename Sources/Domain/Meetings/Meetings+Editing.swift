@@ -23,8 +23,14 @@ extension Meetings {
             throw DomainError.meetingBegun
         }
         meeting.details = new
+        if keepsSlots {
+            meeting.keepHeldDetails(of: before, at: now, in: txn)
+        } else {
+            meeting.discardHeldDetails(in: txn)
+        }
+        try meeting.requireChangesWithinLimits()
         if !keepsSlots || new.recurrence != old.recurrence {
-            try await carry(before.changes, of: before, to: &meeting, at: now, in: txn)
+            try await carry(before.changes, of: before, from: before.start, to: &meeting, at: now, in: txn)
         }
         if !isSameEntry || new.capacity != old.capacity || new.reminderMinutes != old.reminderMinutes {
             meeting.reopenIfUnfinished(at: now)
@@ -47,7 +53,10 @@ extension Meetings {
         if !keepsSlots, txn.level >= .meetingRevisions {
             meeting.backdatedAt = MeetingTimetable(meeting).hasBegun(at: now) ? now : nil
         }
-        return .changed(occurrence: nil)
+        guard txn.level >= .meetingDates, let dropped = meeting.firstOccurrenceDropped(from: before) else {
+            return .changed(occurrence: nil)
+        }
+        return .shortened(from: dropped, isContinued: false)
     }
 
     /// Returns whether a new start corrects a mistyped one: the meeting was over when it was entered, or it is off by
@@ -73,46 +82,18 @@ extension Meetings {
             throw DomainError(.conflict, "capacity-below-accepted", "\(accepted) attendees have accepted already.")
         }
     }
-
-    /// Gives `target` those changes of single occurrences whose dates are in its series, and discards the others.
-    ///
-    /// - Parameter source: The meeting that has their notes: `target` before an edit, or its earlier part.
-    func carry(
-        _ changes: [OccurrenceChange],
-        of source: Meeting,
-        to target: inout Meeting,
-        at now: Instant,
-        in txn: Transaction
-    ) async throws {
-        target.changes = []
-        let (before, series) = (MeetingTimetable(source), MeetingTimetable(target).series)
-        var (operations, bytes) = (0, 0)
-        for old in changes {
-            var new = old
-            new.occurrence = target.slot(onDateOf: old.occurrence)
-            if new.start == new.occurrence { new.start = nil }
-            let isKept = series.rule != nil && series.contains(new.occurrence)
-            if isKept, new != OccurrenceChange(new.occurrence) { target.changes.append(new) }
-            let from = MeetingKeys.notes(old.occurrence, of: source.id)
-            let to = isKept ? MeetingKeys.notes(new.occurrence, of: target.id) : nil
-            guard old.hasNotes, from != to else { continue }
-            if let to, let notes = try await txn.record(OccurrenceNotes.self, at: from)?.record {
-                txn.put(notes, at: to)
-                (operations, bytes) = (operations + 2, bytes + notes.encoded.count)
-            } else if let lost = before.occurrence(at: old.occurrence), !lost.isCancelled, lost.startsAt <= now {
-                let detail = "The occurrence \(old.occurrence) has begun and has notes, so it must stay in the series."
-                throw DomainError(.conflict, DomainError.meetingBegun.code, detail)
-            }
-            txn.delete(from)
-            operations += 1
-            guard operations <= TransactionLimits.operations / 2, bytes <= TransactionLimits.bytes / 2 else {
-                throw DomainError.tooManyOccurrenceChanges
-            }
-        }
-    }
 }
 
 extension Meeting {
+    /// Returns the first occurrence that an edit has dropped, if an earlier end is all that it has changed.
+    fileprivate func firstOccurrenceDropped(from before: Meeting) -> LocalDateTime? {
+        var rest = details
+        rest.recurrence = before.recurrence
+        guard rest == before.details, details.hasSameSlots(as: rest), let last = MeetingTimetable(self).series.last
+        else { return nil }
+        return MeetingTimetable(before).series.first(after: last.instant)?.local
+    }
+
     /// Undoes the end of a meeting that a change has given an occurrence that is still to come.
     mutating func reopenIfUnfinished(at now: Instant) {
         if status == .ended, !MeetingTimetable(self).isOver(at: now) { status = .scheduled }

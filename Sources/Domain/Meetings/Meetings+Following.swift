@@ -9,13 +9,14 @@ extension Meetings {
     /// Returns the meeting that has these occurrences afterwards: a new one, unless they are all or nothing changes.
     ///
     /// - Parameter edit: Gets the result of ``Meeting/details(from:)``.
-    /// - Throws: As ``change(_:seen:by:_:)``, and `upgrade-not-finished`.
+    /// - Throws: As ``change(_:seen:by:scope:_:)``, and `upgrade-not-finished`.
     package func change(
         from local: LocalDateTime,
         of id: MeetingID,
-        seen version: Timestamp,
+        seen version: Timestamp?,
         by user: UserID,
-        _ edit: (inout MeetingDetails) -> Void
+        scope: MeetingScope = .part,
+        _ edit: (inout MeetingDetails) throws -> Void
     ) async throws -> MeetingView {
         let numbers = try await services.ids.mint(2)
         var later: Meeting?
@@ -23,13 +24,18 @@ extension Meetings {
             later = nil
             try meeting.requireComing(from: local, at: now)
             var details = meeting.details(from: local)
-            edit(&details)
+            try edit(&details)
+            if scope == .series {
+                let edit = SeriesEdit(old: meeting.details(from: local), new: details)
+                details = try await apply(edit, after: meeting, by: user, at: now, in: txn)
+            }
             if local == meeting.start { return try await apply(details, to: &meeting, by: user, at: now, in: txn) }
             if details == meeting.details(from: local) { return nil }
             try txn.level.requireMeetingRevisions()
             details = try details.validated(at: txn.level)
             var new = try meeting.continuation(MeetingID(numbers[0]), from: local, with: details, at: now)
-            try await carry(meeting.changes.filter { $0.occurrence >= local }, of: meeting, to: &new, at: now, in: txn)
+            let changes = meeting.changes.filter { $0.occurrence >= local }
+            try await carry(changes, of: meeting, from: local, to: &new, at: now, in: txn)
             try await txn.bindAttachments(new.attachments, to: AttachmentOwner(.meeting, new.id), by: user)
             let copy = AttendeeCopyJob(from: id, to: new.id, since: local, by: user)
             new.awaitsAttendees = try await copyPage(copy, to: new, number: numbers[1], in: txn)
@@ -40,7 +46,7 @@ extension Meetings {
             meeting.changes.removeAll { $0.occurrence >= local }
             (meeting.recurrence, meeting.next) = (meeting.rule(endingBefore: local), new.id)
             meeting.sequence += 1
-            return .changed(occurrence: nil)
+            return txn.level >= .meetingDates ? .shortened(from: local, isContinued: true) : .changed(occurrence: nil)
         }
         // One commit wrote both meetings, so they have the same version.
         if let later { (view.meeting, view.attendee) = (later, nil) }
@@ -49,15 +55,21 @@ extension Meetings {
 
     /// Ends a series before an occurrence, or cancels it if that is its first.
     ///
-    /// - Throws: As ``change(_:seen:by:_:)``.
+    /// - Throws: As ``change(_:seen:by:scope:_:)``.
     package func cancel(
         from local: LocalDateTime,
         of id: MeetingID,
-        seen version: Timestamp,
-        by user: UserID
+        seen version: Timestamp?,
+        by user: UserID,
+        scope: MeetingScope = .part
     ) async throws -> MeetingView {
         try await update(id, seen: version, by: user) { meeting, now, txn in
             try meeting.requireComing(from: local, at: now)
+            let later = scope == .series ? try await txn.parts(after: meeting) : []
+            for var part in later where part.isComing(at: now) {
+                let number = try await services.ids.mint(1)[0]
+                try await take(.cancel, of: &part, reason: nil, by: user, number: number, in: txn)
+            }
             if local == meeting.start {
                 try meeting.take(.cancel, at: now)
                 return .cancelled(occurrence: nil)
@@ -97,7 +109,7 @@ extension Meeting {
     @inline(never)
     fileprivate func requireComing(from local: LocalDateTime, at now: Instant) throws {
         let timetable = MeetingTimetable(self)
-        guard timetable.occurrence(at: local) != nil else { throw DomainError.notFound }
+        guard timetable.series.contains(local) else { throw DomainError.notFound }
         try requireScheduled()
         let starts = [local] + changes.filter { $0.occurrence >= local && !$0.isCancelled }.compactMap(\.start)
         guard starts.allSatisfy({ timetable.zone.instant(of: $0) > now }) else {
@@ -126,6 +138,7 @@ extension Meeting {
             createdAt: now
         )
         (new.details, new.previous, new.next, new.isHidden) = (details, self.id, next, isHidden)
+        new.successors = successors.suffix(1)
         // The copied answers refer to this meeting's sequences.
         let keepsTimes =
             details.hasSameSlots(as: self.details(from: local)) && details.durationMinutes == durationMinutes

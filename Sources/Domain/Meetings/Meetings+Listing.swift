@@ -12,8 +12,10 @@ package struct MeetingFilter: Hashable, Sendable {
     package var to: Instant?
     /// Search terms that must all occur in the name, agenda or minutes, ignoring case and accents.
     package var words: String?
-    /// Whether to match only meetings that the user created or is invited to.
+    /// Whether to match only meetings that the user hosts or is invited to.
     package var isOwn = false
+    /// Whether a split series is listed only by its ``MeetingSeries/current`` part. A search still lists every match.
+    package var joinsParts = false
 
     package init() {}
 
@@ -22,7 +24,7 @@ package struct MeetingFilter: Hashable, Sendable {
         if let organization, meeting.organization != organization { return false }
         if let event, meeting.event != event { return false }
         if let statuses, !statuses.contains(meeting.status) { return false }
-        if isOwn, view.attendee == nil, meeting.creator != user { return false }
+        if isOwn, view.attendee == nil, meeting.host != user { return false }
         return (from == nil && to == nil) || MeetingTimetable(meeting).first(from: from, to: to) != nil
     }
 }
@@ -64,7 +66,9 @@ extension Meetings {
                 if view.role == .attendee, try await remembering.isWithheld(view.meeting) { continue }
                 if items.count == page.limit { return Page(items: items, places: places, next: places.last) }
                 bytes += view.meeting.textBytes
-                if filter.matches(view, for: user), try await snapshot.finds(filter.words, in: view, &bytes) {
+                if filter.matches(view, for: user), try await snapshot.finds(filter.words, in: view, &bytes),
+                    try await representsSeries(view, filter, for: user, in: remembering)
+                {
                     items.append(view)
                     places.append(place)
                 }
@@ -74,6 +78,17 @@ extension Meetings {
             if after == nil || items.count == page.limit { break }
         }
         return Page(items: items, places: places, next: after)
+    }
+
+    private func representsSeries(
+        _ view: MeetingView,
+        _ filter: MeetingFilter,
+        for user: UserID,
+        in snapshot: Snapshot
+    ) async throws -> Bool {
+        guard filter.joinsParts, filter.words == nil, view.meeting.isSplit else { return true }
+        let id = view.meeting.id
+        return try await series(of: view, as: .user(user, of: id), in: snapshot).current.meeting.id == id
     }
 
     private func roles(of user: UserID, in only: OrganizationID?) async throws -> [OrganizationID: MeetingView.Role] {
@@ -143,12 +158,15 @@ extension Snapshot {
             missing.removeAll { text.contains($0) }
         }
         search(meeting.name, meeting.agenda, meeting.minutes)
-        guard meeting.changes.contains(where: \.hasNotes) else { return missing.isEmpty }
-        var cursor = all(OccurrenceNotes.self, under: MeetingKeys.notes(of: meeting.id))
-        while !missing.isEmpty, let page = try await cursor.nextPage() {
-            for notes in page.items.map(\.record) {
-                bytes += (notes.agenda?.utf8.count ?? 0) + (notes.minutes?.utf8.count ?? 0)
-                search(notes.agenda, view.showsMinutes ? notes.minutes : nil)
+        var prefixes = meeting.changes.contains(where: \.hasNotes) ? [MeetingKeys.notes(of: meeting.id)] : []
+        if meeting.heldDetails.contains(where: \.hasAgenda) { prefixes.append(MeetingKeys.heldAgendas(of: meeting.id)) }
+        for prefix in prefixes {
+            var cursor = all(OccurrenceNotes.self, under: prefix)
+            while !missing.isEmpty, let page = try await cursor.nextPage() {
+                for notes in page.items.map(\.record) {
+                    bytes += (notes.agenda?.utf8.count ?? 0) + (notes.minutes?.utf8.count ?? 0)
+                    search(notes.agenda, view.showsMinutes ? notes.minutes : nil)
+                }
             }
         }
         return missing.isEmpty

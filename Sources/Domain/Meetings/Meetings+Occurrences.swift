@@ -1,14 +1,17 @@
+package import DomainAttachments
 package import DomainCalendar
 package import DomainCore
 package import KVStore
 
-/// An occurrence with its agenda and minutes.
+/// An occurrence with its agenda, minutes and files.
 package struct OccurrenceView: Sendable {
     package let occurrence: MeetingOccurrence
-    /// Its own agenda, and otherwise the meeting's.
+    /// Its own agenda, and otherwise the meeting's, as it was when the occurrence ended.
     package let agenda: String?
     /// Its own minutes. Those of a single meeting are the meeting's.
     package let minutes: String?
+    /// Its own files. Those of a single meeting are the meeting's.
+    package let attachments: [AttachmentID]
 }
 
 /// The members in which an occurrence differs from its series. A nil member follows the meeting.
@@ -19,6 +22,7 @@ package struct OccurrenceDetails: Hashable, Sendable {
     package var link: String?
     package var agenda: String?
     package var minutes: String?
+    package var attachments: [AttachmentID] = []
     package var isCancelled = false
     /// Ignored unless the occurrence is cancelled.
     package var cancelReason: String?
@@ -28,7 +32,7 @@ package struct OccurrenceDetails: Hashable, Sendable {
     fileprivate init(_ change: OccurrenceChange, _ notes: OccurrenceNotes) {
         (start, durationMinutes, location, link) = (change.start, change.durationMinutes, change.location, change.link)
         (agenda, minutes, isCancelled) = (notes.agenda, notes.minutes, change.isCancelled)
-        cancelReason = change.cancelReason
+        (attachments, cancelReason) = (notes.attachments, change.cancelReason)
     }
 
     fileprivate func validate() throws(DomainError) {
@@ -85,14 +89,14 @@ extension Meetings {
 
     /// Changes one occurrence. The only occurrence of a single meeting is the meeting itself.
     ///
-    /// - Parameter version: The version of the meeting that the organizer last read.
-    /// - Throws: As ``change(_:seen:by:_:)``, and `too-many-changes`.
+    /// - Parameter version: The version of the meeting that the organizer last read, or nil to edit the current one.
+    /// - Throws: As ``change(_:seen:by:scope:_:)``, and `too-many-changes`.
     package func change(
         _ local: LocalDateTime,
         of id: MeetingID,
-        seen version: Timestamp,
+        seen version: Timestamp?,
         by user: UserID,
-        _ edit: (inout OccurrenceDetails) -> Void
+        _ edit: (inout OccurrenceDetails) throws -> Void
     ) async throws -> (meeting: MeetingView, occurrence: OccurrenceView) {
         var result: OccurrenceView?
         let view = try await update(id, seen: version, by: user) { meeting, now, txn in
@@ -101,7 +105,7 @@ extension Meetings {
             let fact =
                 try await isSingle
                 ? apply(edit, toSingle: &meeting, by: user, at: now, in: txn)
-                : apply(edit, to: local, of: &meeting, at: now, in: txn)
+                : apply(edit, to: local, of: &meeting, by: user, at: now, in: txn)
             if let changed = MeetingTimetable(meeting).occurrence(at: isSingle ? meeting.start : local) {
                 result = try await txn.view(of: changed, in: meeting)
             }
@@ -112,9 +116,10 @@ extension Meetings {
     }
 
     private func apply(
-        _ edit: (inout OccurrenceDetails) -> Void,
+        _ edit: (inout OccurrenceDetails) throws -> Void,
         to local: LocalDateTime,
         of meeting: inout Meeting,
+        by user: UserID,
         at now: Instant,
         in txn: Transaction
     ) async throws -> MeetingFact.Change? {
@@ -122,21 +127,21 @@ extension Meetings {
         let old = meeting.changes.first { $0.occurrence == local } ?? OccurrenceChange(local)
         let oldNotes = try await txn.record(OccurrenceNotes.self, at: notesKey)?.record ?? OccurrenceNotes()
         var details = OccurrenceDetails(old, oldNotes)
-        edit(&details)
+        try edit(&details)
         try details.validate()
         try Self.validate(reason: details.cancelReason, at: "/cancelReason", in: txn)
 
-        // A value that equals the meeting's is no exception, and follows later changes of the meeting.
-        var (new, notes) = (old, oldNotes)
-        new.start = details.start == local ? nil : details.start
-        new.durationMinutes = details.durationMinutes == meeting.durationMinutes ? nil : details.durationMinutes
-        new.location = details.location == meeting.location ? nil : details.location
-        new.link = details.link == meeting.link ? nil : details.link
-        new.isCancelled = details.isCancelled
-        new.cancelReason = details.isCancelled ? details.cancelReason : nil
-        (notes.agenda, notes.minutes) = (details.agenda == meeting.agenda ? nil : details.agenda, details.minutes)
+        var (new, notes) = (try meeting.change(old, to: details, at: now, level: txn.level), oldNotes)
+        let seriesAgenda = try await txn.seriesAgenda(forStart: new.start ?? local, in: meeting)
+        notes.agenda = details.agenda == seriesAgenda && details.agenda != oldNotes.agenda ? nil : details.agenda
+        (notes.minutes, notes.attachments) = (details.minutes, details.attachments)
         new.hasNotes = notes != OccurrenceNotes()
 
+        if notes.attachments != oldNotes.attachments {
+            guard txn.level >= .meetingDates else { throw DomainError.upgradeNotFinished }
+            let owner = AttachmentOwner(.meeting, meeting.id)
+            try await txn.bindAttachments(notes.attachments, replacing: oldNotes.attachments, to: owner, by: user)
+        }
         if notes != oldNotes {
             if new.hasNotes { txn.put(notes, at: notesKey) } else { txn.delete(notesKey) }
             meeting.notesRevision += 1
@@ -145,13 +150,12 @@ extension Meetings {
         if new != OccurrenceChange(local) {
             meeting.changes.insert(new, at: meeting.changes.count { $0.occurrence < local })
         }
-        guard meeting.changes.count <= MeetingLimits.exceptions,
-            meeting.changes.reduce(0, { $0 + $1.encoded.count }) <= MeetingLimits.changesBytes
-        else { throw DomainError.tooManyOccurrenceChanges }
+        try meeting.requireChangesWithinLimits()
 
         if new.hasSameEntry(as: old, in: meeting) {
             let topics: KeyValuePairs<MeetingTopic, Bool> = [
                 .agenda: notes.agenda != oldNotes.agenda, .minutes: notes.minutes != oldNotes.minutes,
+                .files: Set(notes.attachments) != Set(oldNotes.attachments),
                 .details: new.cancelReason != old.cancelReason,
             ]
             return .revision(topics, of: local, at: txn.level)
@@ -163,7 +167,7 @@ extension Meetings {
     }
 
     private func apply(
-        _ edit: (inout OccurrenceDetails) -> Void,
+        _ edit: (inout OccurrenceDetails) throws -> Void,
         toSingle meeting: inout Meeting,
         by user: UserID,
         at now: Instant,
@@ -173,8 +177,9 @@ extension Meetings {
         (own.location, own.link, own.agenda, own.minutes) = (
             details.location, details.link, details.agenda, details.minutes
         )
-        own.isCancelled = meeting.wasCancelled
-        edit(&own)
+        (own.attachments, own.isCancelled) = (details.attachments, meeting.wasCancelled)
+        try edit(&own)
+        details.attachments = own.attachments
         details.start = own.start ?? details.start
         details.durationMinutes = own.durationMinutes ?? details.durationMinutes
         (details.location, details.link, details.agenda, details.minutes) = (
@@ -204,13 +209,47 @@ extension DomainError {
     )
 }
 
+extension Meeting {
+    /// Returns an occurrence's change with the time, place and cancellation of `details`.
+    fileprivate func change(
+        _ old: OccurrenceChange,
+        to details: OccurrenceDetails,
+        at now: Instant,
+        level: FeatureLevel
+    ) throws -> OccurrenceChange {
+        let (timetable, start) = (MeetingTimetable(self), details.start ?? old.occurrence)
+        guard details.isCancelled || timetable.series.contains(old.occurrence) else {
+            throw DomainError.meetingStep("This date is no longer in the series. Change the series to bring it back.")
+        }
+        // A value that equals the series' is no exception, and follows later changes of the series.
+        let series = seriesDetails(forStart: start)
+        var new = old
+        new.start = start == old.occurrence ? nil : start
+        new.durationMinutes = details.durationMinutes == series.durationMinutes ? nil : details.durationMinutes
+        new.location = details.location == series.location ? nil : details.location
+        new.link = details.link == series.link ? nil : details.link
+        new.isCancelled = details.isCancelled
+        new.cancelReason = details.isCancelled ? details.cancelReason : nil
+        // A correction of a time in the past asks nobody again.
+        if level >= .meetingDates, !new.hasSameTime(as: old, in: series), timetable.zone.instant(of: start) > now {
+            new.timeSequence = sequence + 1
+        }
+        return new
+    }
+}
+
 extension OccurrenceChange {
+    fileprivate func hasSameTime(as other: OccurrenceChange, in series: SeriesDetails) -> Bool {
+        start == other.start
+            && (durationMinutes ?? series.durationMinutes) == (other.durationMinutes ?? series.durationMinutes)
+    }
+
     /// Returns whether attendees' calendars show both alike, apart from the agenda.
     fileprivate func hasSameEntry(as other: OccurrenceChange, in meeting: Meeting) -> Bool {
-        start == other.start && isCancelled == other.isCancelled
-            && (durationMinutes ?? meeting.durationMinutes) == (other.durationMinutes ?? meeting.durationMinutes)
-            && (location ?? meeting.location) == (other.location ?? meeting.location)
-            && (link ?? meeting.link) == (other.link ?? meeting.link)
+        let series = meeting.seriesDetails(forStart: start ?? occurrence)
+        return hasSameTime(as: other, in: series) && isCancelled == other.isCancelled
+            && (location ?? series.location) == (other.location ?? series.location)
+            && (link ?? series.link) == (other.link ?? series.link)
     }
 }
 
@@ -224,23 +263,37 @@ extension MeetingOccurrence {
 }
 
 extension RecordView {
+    /// Returns the agenda that applies to an occurrence.
+    func agenda(of occurrence: MeetingOccurrence, in meeting: Meeting) async throws(TransactionError) -> String? {
+        try await view(of: occurrence, in: meeting).agenda
+    }
+
     fileprivate func view(
         of occurrence: MeetingOccurrence,
         for reader: MeetingView
     ) async throws(TransactionError) -> OccurrenceView {
         let whole = try await view(of: occurrence, in: reader.meeting)
-        return reader.showsMinutes ? whole : OccurrenceView(occurrence: occurrence, agenda: whole.agenda, minutes: nil)
+        if reader.showsMinutes { return whole }
+        return OccurrenceView(occurrence: occurrence, agenda: whole.agenda, minutes: nil, attachments: [])
     }
 
     fileprivate func view(
         of occurrence: MeetingOccurrence,
         in meeting: Meeting
     ) async throws(TransactionError) -> OccurrenceView {
-        var notes: OccurrenceNotes?
-        if occurrence.hasNotes {
-            notes = try await record(at: MeetingKeys.notes(occurrence.occurrence, of: meeting.id))?.record
+        var notes = OccurrenceNotes()
+        if meeting.recurrence == nil {
+            (notes.minutes, notes.attachments) = (meeting.minutes, meeting.attachments)
+        } else if occurrence.hasNotes {
+            let key = MeetingKeys.notes(occurrence.occurrence, of: meeting.id)
+            notes = try await record(OccurrenceNotes.self, at: key)?.record ?? notes
         }
-        let minutes = meeting.recurrence == nil ? meeting.minutes : notes?.minutes
-        return OccurrenceView(occurrence: occurrence, agenda: notes?.agenda ?? meeting.agenda, minutes: minutes)
+        if notes.agenda == nil { notes.agenda = try await seriesAgenda(forStart: occurrence.start, in: meeting) }
+        return OccurrenceView(
+            occurrence: occurrence,
+            agenda: notes.agenda,
+            minutes: notes.minutes,
+            attachments: notes.attachments
+        )
     }
 }

@@ -61,6 +61,7 @@ extension MeetingsCapability: PersonalDataProvider {
                     "cancelled": .flag(change.isCancelled), "cancelReason": .init(change.cancelReason),
                 ])
             }
+            let earlier = try await exportHeldDetails(of: meeting, in: context.snapshot)
             rows.append([
                 "id": .init(meeting.id), "name": .text(meeting.name), "status": .text(meeting.status.name),
                 "start": .text(meeting.start.description), "timeZone": .text(meeting.timeZone),
@@ -68,10 +69,23 @@ extension MeetingsCapability: PersonalDataProvider {
                 "recurrence": .init(meeting.recurrence?.description), "location": .init(meeting.location),
                 "link": .init(meeting.link), "agenda": .init(meeting.agenda), "minutes": .init(meeting.minutes),
                 "changedOccurrences": .list(changes), "createdAt": .init(meeting.createdAt),
-                "cancelReason": .init(meeting.cancelReason),
+                "cancelReason": .init(meeting.cancelReason), "earlierDetails": .list(earlier),
             ])
         }
         return (rows, page.next)
+    }
+
+    private static func exportHeldDetails(of meeting: Meeting, in snapshot: Snapshot) async throws -> [ExportValue] {
+        var rows: [ExportValue] = []
+        for details in meeting.heldDetails {
+            var notes: OccurrenceNotes?
+            if let key = details.agendaKey(in: meeting.id) { notes = try await snapshot.record(at: key)?.record }
+            rows.append([
+                "until": .init(details.until?.description), "location": .init(details.location),
+                "link": .init(details.link), "agenda": .init(notes?.agenda),
+            ])
+        }
+        return rows
     }
 
     @Sendable private static func exportInvitations(
@@ -166,20 +180,40 @@ extension Meetings {
                     (meeting.changes[index].location, meeting.changes[index].link) = (nil, nil)
                     meeting.changes[index].cancelReason = nil
                 }
-                for index in meeting.changes.indices.filter({ meeting.changes[$0].hasNotes }).prefix(200) {
-                    txn.delete(MeetingKeys.notes(meeting.changes[index].occurrence, of: id))
-                    meeting.changes[index].hasNotes = false
+                for index in meeting.heldDetails.indices {
+                    (meeting.heldDetails[index].location, meeting.heldDetails[index].link) = (nil, nil)
                 }
+                try await txn.deleteSomeNotes(of: &meeting)
                 if meeting.status == .scheduled {
                     try meeting.take(.cancel, at: now)
                     let fact = MeetingFact(.cancelled(occurrence: nil), of: meeting, number: number, by: old.creator)
                     try announce(fact, in: txn)
                 }
                 if meeting != old { try await save(&meeting, replacing: old, at: now, in: txn) }
-                return meeting.changes.contains(where: \.hasNotes)
+                return meeting.changes.contains(where: \.hasNotes) || !meeting.heldAgendaKeys.isEmpty
             }.value
         }
         try await GuestErasure.schedule(forGuestsOf: id, in: services.database)
+    }
+}
+
+extension Transaction {
+    /// Deletes as many earlier agendas, notes and files of occurrences as safely fit into one commit.
+    fileprivate func deleteSomeNotes(of meeting: inout Meeting) async throws {
+        for index in meeting.heldDetails.indices.filter({ meeting.heldDetails[$0].hasAgenda }).prefix(100) {
+            if let key = meeting.heldDetails[index].agendaKey(in: meeting.id) { delete(key) }
+            meeting.heldDetails[index].hasAgenda = false
+        }
+        var files = 0
+        for index in meeting.changes.indices.filter({ meeting.changes[$0].hasNotes }).prefix(50) {
+            let key = MeetingKeys.notes(meeting.changes[index].occurrence, of: meeting.id)
+            let attachments = try await record(OccurrenceNotes.self, at: key)?.record.attachments ?? []
+            try await removeAttachments(attachments)
+            delete(key)
+            meeting.changes[index].hasNotes = false
+            files += attachments.count
+            if files >= AttachmentLimits.perOwner { return }
+        }
     }
 }
 

@@ -87,18 +87,23 @@ package final class Meetings: Sendable {
     /// Changes the whole meeting. After it has ended or was cancelled, only its agenda, minutes and files can change,
     /// unless the change reopens it or corrects its date.
     ///
-    /// - Parameter version: The version that the organizer last read.
+    /// - Parameter version: The version that the organizer last read, or nil to edit the current one.
     /// - Throws: `not-found`, `forbidden`, `precondition-failed`, `invalid`, `unsupported-recurrence`, `archived`,
     ///   `illegal-transition`, `already-begun`, `capacity-below-accepted`.
     package func change(
         _ id: MeetingID,
-        seen version: Timestamp,
+        seen version: Timestamp?,
         by user: UserID,
-        _ edit: (inout MeetingDetails) -> Void
+        scope: MeetingScope = .part,
+        _ edit: (inout MeetingDetails) throws -> Void
     ) async throws -> MeetingView {
         try await update(id, seen: version, by: user) { meeting, now, txn in
             var details = meeting.details
-            edit(&details)
+            try edit(&details)
+            if scope == .series {
+                let edit = SeriesEdit(old: meeting.details, new: details)
+                details = try await apply(edit, after: meeting, by: user, at: now, in: txn)
+            }
             return try await apply(details, to: &meeting, by: user, at: now, in: txn)
         }
     }
@@ -106,7 +111,7 @@ package final class Meetings: Sendable {
     /// Runs an organizer's conditional update. `change` returns what the attendees must be told, if anything.
     func update(
         _ id: MeetingID,
-        seen version: Timestamp,
+        seen version: Timestamp?,
         by user: UserID,
         _ change: (inout Meeting, Instant, Transaction) async throws -> MeetingFact.Change?
     ) async throws -> MeetingView {
@@ -115,7 +120,7 @@ package final class Meetings: Sendable {
             var view = try await organized(id, by: user, in: txn)
             let old = view.meeting
             try old.requireNotArchived()
-            guard view.version == version else { throw DomainError.stale }
+            guard version == nil || view.version == version else { throw DomainError.stale }
             let fact = try await change(&view.meeting, view.now, txn)
             if view.meeting == old { return (view, false) }
             try await save(&view.meeting, replacing: old, at: view.now, in: txn)
@@ -137,6 +142,7 @@ package final class Meetings: Sendable {
         of id: MeetingID,
         reason: String? = nil,
         by user: UserID,
+        scope: MeetingScope = .part,
         isAdmin: Bool = false,
         once key: RequestKey?,
         answer: (MeetingView) -> RecordedResponse
@@ -147,19 +153,34 @@ package final class Meetings: Sendable {
             var view =
                 try await isAdmin && step == .cancel
                 ? moderated(id, by: user, in: txn) : organized(id, by: user, in: txn)
-            let old = view.meeting
             try Self.validate(reason: reason, at: "/reason", in: txn)
-            if step == .cancel { try old.requireNotArchived() }
-            guard try view.meeting.take(step, at: view.now) else { return answer(view.redacted()) }
-            if step == .cancel { view.meeting.cancelReason = reason }
-            try await save(&view.meeting, replacing: old, at: view.now, in: txn)
-            if step == .cancel {
-                try announce(
-                    MeetingFact(.cancelled(occurrence: nil), of: view.meeting, number: number, by: user),
-                    in: txn
-                )
+            let parts = scope == .series ? try await txn.parts(of: view.meeting) : []
+            // If no part can be cancelled, the named one gives the error.
+            let due = parts.filter { step == .archive || $0.status == .cancelled || $0.isComing(at: view.now) }
+            for var part in due.isEmpty ? [view.meeting] : due {
+                let own = part.id == id ? number : try await services.ids.mint(1)[0]
+                try await take(step, of: &part, reason: reason, by: user, number: own, in: txn)
+                if part.id == id { view.meeting = part }
             }
             return answer(view.redacted())
+        }
+    }
+
+    func take(
+        _ step: Meeting.Step,
+        of meeting: inout Meeting,
+        reason: String?,
+        by user: UserID,
+        number: UInt64,
+        in txn: Transaction
+    ) async throws {
+        let (old, now) = (meeting, try await txn.now())
+        if step == .cancel { try old.requireNotArchived() }
+        guard try meeting.take(step, at: now) else { return }
+        if step == .cancel { meeting.cancelReason = reason }
+        try await save(&meeting, replacing: old, at: now, in: txn)
+        if step == .cancel {
+            try announce(MeetingFact(.cancelled(occurrence: nil), of: meeting, number: number, by: user), in: txn)
         }
     }
 

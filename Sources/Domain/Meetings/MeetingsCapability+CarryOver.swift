@@ -6,6 +6,6 @@ extension MeetingsCapability: CarryOverProvider {
     package static let droppedTables = [
         "calendar-replies", "meeting-timers", "occurrence-notes", "meeting-attendees", "meeting-guests",
         "meeting-answer-counts", "meetings-of-users", "meeting-feedback", "meeting-feedback-links",
-        "meeting-feedback-totals", "meeting-guest-allowances", "attendee-messages",
+        "meeting-feedback-totals", "meeting-guest-allowances", "attendee-messages", "meeting-held-agendas",
     ]
 }

@@ -37,6 +37,7 @@ struct AttendeeRoutes: RouteGroup {
                 .put(Self.path + "/attendees/{attendee}/rsvp"),
                 "Enters an attendee's answer, and notifies them. For the meeting's organizers.",
                 for: .users(foreign: 404),
+                query: [MeetingRoutes.allParts],
                 body: AttendeeBodies.reply,
                 reply: .value(MeetingSchemas.attendee),
                 problems: Self.closed + [Self.full, Self.meetingChanged, .upgradeNotFinished]
@@ -45,7 +46,8 @@ struct AttendeeRoutes: RouteGroup {
                     call.body,
                     for: call.id("attendee"),
                     of: call.id("meeting"),
-                    by: call.user()
+                    by: call.user(),
+                    scope: call.meetingScope()
                 )
                 return try Self.answered(view, call.body.occurrence)
             },
@@ -66,11 +68,14 @@ struct AttendeeRoutes: RouteGroup {
                 .get(Self.path + "/attendees"),
                 "Lists a meeting's attendees and their answers. For its organizers.",
                 for: .users(foreign: 404),
+                query: [Self.occurrence],
                 reply: .page(MeetingSchemas.attendee)
             ) { call in
                 let (meeting, page) = try await meetings.attendees(of: call.id("meeting"), for: call.user(), call.page)
+                let occurrence = try call.parameter(Self.occurrence)
+                try Self.validate(occurrence, of: meeting)
                 let items = zip(page.items, try await meetings.mailStatuses(of: page.items)).map {
-                    MeetingSchemas.Answered(attendee: $0, meeting: meeting, mail: $1)
+                    MeetingSchemas.Answered(attendee: $0, meeting: meeting, occurrence: occurrence, mail: $1)
                 }
                 return Page(items: items, places: page.places, next: page.next)
             },
@@ -83,6 +88,7 @@ struct AttendeeRoutes: RouteGroup {
                     """,
                 for: .users(foreign: 404),
                 key: .optional,
+                query: [MeetingRoutes.laterParts],
                 bodyBytesLimit: 1 << 20,
                 body: AttendeeBodies.invitees,
                 reply: .recorded(MeetingSchemas.attendees, statuses: [200]),
@@ -92,7 +98,8 @@ struct AttendeeRoutes: RouteGroup {
                     call.body,
                     to: call.id("meeting"),
                     by: call.user(),
-                    once: call.key,
+                    scope: call.meetingScope(),
+                    once: call.keyWithMeetingScope(),
                     answer: MeetingSchemas.invited
                 )
             },
@@ -100,10 +107,16 @@ struct AttendeeRoutes: RouteGroup {
                 .delete(Self.path + "/attendees/{attendee}"),
                 "Removes an attendee, and frees their place. A guest is erased eight days later. Idempotent.",
                 for: .users(foreign: 404),
+                query: [MeetingRoutes.allParts],
                 reply: .nothing,
                 problems: [MeetingRoutes.archived]
             ) { call in
-                try await meetings.remove(call.id("attendee"), from: call.id("meeting"), by: call.user())
+                try await meetings.remove(
+                    call.id("attendee"),
+                    from: call.id("meeting"),
+                    by: call.user(),
+                    scope: call.meetingScope()
+                )
             },
             Route(
                 .get(Self.path + "/feedback"),
@@ -183,13 +196,15 @@ struct AttendeeRoutes: RouteGroup {
             details:
                 "Only `accepted` takes a place. An answer for one occurrence overrides that for the whole meeting.",
             for: access,
+            query: [MeetingRoutes.allParts],
             texts: access == .nobody ? Self.token : [:],
             bodyBytesLimit: 32 << 10,
             body: AttendeeBodies.ownReply,
             reply: .value(MeetingSchemas.attendee),
             problems: Self.closed + [Self.full, Self.meetingChanged, .upgradeNotFinished]
         ) { call in
-            try await Self.answered(meetings.answer(call.body, as: caller(call)), call.body.occurrence)
+            let view = try await meetings.answer(call.body, as: caller(call), scope: call.meetingScope())
+            return try Self.answered(view, call.body.occurrence)
         }
     }
 
@@ -221,10 +236,14 @@ struct AttendeeRoutes: RouteGroup {
 
     private static func answered(_ view: MeetingView, _ occurrence: LocalDateTime?) throws -> MeetingSchemas.Answered {
         guard let attendee = view.attendee else { throw Problem.notFound() }
-        if let occurrence, MeetingTimetable(view.meeting).occurrence(at: occurrence) == nil {
+        try validate(occurrence, of: view.meeting)
+        return MeetingSchemas.Answered(attendee: attendee, meeting: view.meeting, occurrence: occurrence)
+    }
+
+    private static func validate(_ occurrence: LocalDateTime?, of meeting: Meeting) throws {
+        if let occurrence, MeetingTimetable(meeting).occurrence(at: occurrence) == nil {
             throw Problem.invalid(parameter: "occurrence", "must be an occurrence of the meeting")
         }
-        return MeetingSchemas.Answered(attendee: attendee, meeting: view.meeting, occurrence: occurrence)
     }
 }
 

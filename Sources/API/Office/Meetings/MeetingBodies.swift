@@ -17,6 +17,7 @@ struct MeetingInput: Sendable {
     private static let reminder = CountRule(MeetingLimits.reminderMinutes)
     private static let reason = TextRule.text(MeetingLimits.reasonCharacters)
     private static let aboutDuration = "Elapsed time. 60 for a new meeting."
+    private static let aboutFiles = "Files that are left out are deleted."
     private static let aboutLink = "For example, of a video call."
     private static let aboutReminder = "1440 for a new meeting. `null` turns reminders off."
 
@@ -30,7 +31,7 @@ struct MeetingInput: Sendable {
         InputField("link", \.details.link, MeetingLinkRule(), aboutLink)
         InputField("agenda", \.details.agenda, notes).normalized(nonEmpty)
         InputField("minutes", \.details.minutes, notes).normalized(nonEmpty)
-        InputField("attachmentIds", \.attachments, AttachmentSchemas.ids, "Files that are left out are deleted.")
+        InputField("attachmentIds", \.attachments, AttachmentSchemas.ids, aboutFiles)
         InputField("capacity", \.details.capacity, capacity, "The limit of `accepted` answers. Not with `recurrence`.")
         InputField("reminderMinutes", \.details.reminderMinutes, reminder, aboutReminder)
     }
@@ -44,6 +45,7 @@ struct MeetingInput: Sendable {
         InputField("link", \.link, MeetingLinkRule(), aboutLink)
         InputField("agenda", \.agenda, notes).normalized(nonEmpty)
         InputField("minutes", \.minutes, notes).normalized(nonEmpty)
+        InputField("attachmentIds", \.optionalAttachments, AttachmentSchemas.ids, aboutFiles)
         InputField("cancelled", \.isCancelled, .flag, or: false, "`false` restores a cancelled occurrence.")
         InputField("cancelReason", \.cancelReason, reason, "Kept while the occurrence is cancelled.")
     }
@@ -65,6 +67,13 @@ struct MeetingInput: Sendable {
     }
 
     @Sendable private static func nonEmpty(_ text: String) -> String? { text.isEmpty ? nil : text }
+}
+
+extension OccurrenceDetails {
+    fileprivate var optionalAttachments: [AttachmentID]? {
+        get { attachments }
+        set { attachments = newValue ?? [] }
+    }
 }
 
 extension FieldValues<MeetingInput> {

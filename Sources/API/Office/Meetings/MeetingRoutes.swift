@@ -122,19 +122,27 @@ struct MeetingRoutes: RouteGroup {
                 .patch("/v1/meetings/{meeting}"),
                 "Changes a whole meeting.",
                 details: """
-                    A new time keeps the answers and marks them as `outdated`. Single occurrences keep their changes if \
-                    their dates stay in the series. Once the meeting has begun, start, time zone and rule are fixed \
-                    except for `COUNT` and `UNTIL`. After it has ended or was cancelled, only `agenda`, `minutes` and \
-                    `attachmentIds` change, unless the change adds a coming occurrence or corrects a mistyped date.
+                    A new time keeps the answers and marks them as `outdated`. Occurrences that have ended keep their \
+                    agenda, location, link and duration. No occurrence loses its notes or files. Once the meeting has \
+                    begun, start, time zone and rule are fixed except for `COUNT` and `UNTIL`. After it has ended or was \
+                    cancelled, only `agenda`, `minutes` and `attachmentIds` change, unless the change adds a coming \
+                    occurrence or corrects a mistyped date.
                     """,
                 for: .users(foreign: 404),
                 hasVersion: true,
+                query: [Self.laterParts],
                 bodyBytesLimit: Self.bodyBytesLimit,
                 body: MeetingInput.fields.readChanges,
                 reply: reply,
                 problems: [.illegalTransition, .upgradeNotFinished] + Self.problems
             ) { call in
-                try await meetings.change(call.id("meeting"), seen: call.version, by: call.user(), call.body.edit())
+                try await meetings.change(
+                    call.id("meeting"),
+                    seen: call.version,
+                    by: call.user(),
+                    scope: call.meetingScope(),
+                    call.body.edit()
+                )
             },
         ]
     }
@@ -148,6 +156,7 @@ struct MeetingRoutes: RouteGroup {
                 details: "Repeating it changes nothing. Admins can cancel any meeting.",
                 for: .users(foreign: 404),
                 key: .optional,
+                query: [Self.allParts],
                 isBodyOptional: true,
                 body: Self.reason,
                 reply: reply,
@@ -158,8 +167,9 @@ struct MeetingRoutes: RouteGroup {
                     of: call.id("meeting"),
                     reason: call.body,
                     by: call.user(),
+                    scope: call.meetingScope(),
                     isAdmin: call.context.hasAdminRole,
-                    once: call.key,
+                    once: call.keyWithMeetingScope(),
                     answer: MeetingSchemas.changed
                 )
             },
@@ -169,6 +179,7 @@ struct MeetingRoutes: RouteGroup {
                 details: "Repeating it changes nothing.",
                 for: .users(foreign: 404),
                 key: .optional,
+                query: [Self.allParts],
                 reply: reply,
                 problems: [.illegalTransition, Self.archived]
             ) { call in
@@ -176,7 +187,8 @@ struct MeetingRoutes: RouteGroup {
                     .archive,
                     of: call.id("meeting"),
                     by: call.user(),
-                    once: call.key,
+                    scope: call.meetingScope(),
+                    once: call.keyWithMeetingScope(),
                     answer: MeetingSchemas.changed
                 )
             },
@@ -214,6 +226,7 @@ struct MeetingRoutes: RouteGroup {
                     """,
                 for: .users(foreign: 404),
                 hasVersion: true,
+                query: [Self.laterParts],
                 texts: Self.occurrence,
                 bodyBytesLimit: Self.bodyBytesLimit,
                 body: MeetingInput.fields.readChanges,
@@ -225,6 +238,7 @@ struct MeetingRoutes: RouteGroup {
                     of: call.id("meeting"),
                     seen: call.version,
                     by: call.user(),
+                    scope: call.meetingScope(),
                     call.body.edit()
                 )
             },
@@ -233,6 +247,7 @@ struct MeetingRoutes: RouteGroup {
                 "Ends a series before a coming occurrence, or cancels it if that is its first.",
                 for: .users(foreign: 404),
                 hasVersion: true,
+                query: [Self.laterParts],
                 texts: Self.occurrence,
                 reply: reply,
                 problems: [.illegalTransition, Self.archived, Self.alreadyBegun, Self.tooManyChanges]
@@ -241,7 +256,8 @@ struct MeetingRoutes: RouteGroup {
                     from: call.occurrence(),
                     of: call.id("meeting"),
                     seen: call.version,
-                    by: call.user()
+                    by: call.user(),
+                    scope: call.meetingScope()
                 )
             },
         ]

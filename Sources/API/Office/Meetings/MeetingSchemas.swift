@@ -65,6 +65,7 @@ package enum MeetingSchemas {
             .text("location", .orNull) { $0.occurrence.location }, .text("link", .orNull) { $0.occurrence.link },
             .text("agenda", .orNull, "Its own, and otherwise the meeting's.") { $0.agenda },
             .text("minutes", .orNull) { $0.minutes },
+            .member("attachmentIds", .list(of: .id)) { $0.attachments.map(\.rawValue) },
         ]
     )
 
@@ -102,7 +103,7 @@ package enum MeetingSchemas {
         .id("id") { $0.attendee.id },
         .text("name", "A username until the user has accepted. Empty if they were erased.") { $0.attendee.name },
         .choice("answer", answers) { $0.answer },
-        .flag("outdated", "Whether the meeting got a new time after this answer.") { $0.isOutdated },
+        .flag("outdated", "Whether the meeting or occurrence got a new time after this answer.") { $0.isOutdated },
         .flag("enteredByOrganizer") { $0.attendee.isEntered(for: $0.occurrence) },
         .text("mail", .orAbsent, "In the list: what became of the latest invitation, change or cancellation.") {
             $0.mail?.fate.name

@@ -38,6 +38,7 @@ extension MeetingFact {
             case .changed(let occurrence): toAll = message(.changed, occurrence)
             case .revised(let topic, let occurrence): toAll = message(.changed, occurrence, topic)
             case .cancelled(let occurrence): toAll = message(.cancelled, occurrence)
+            case .shortened: toAll = message(.changed)
             case .reminder(let occurrence): toAll = message(.reminder, occurrence)
             case .feedbackDue(let occurrence): toAll = message(.feedback, occurrence)
             }

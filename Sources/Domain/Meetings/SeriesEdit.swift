@@ -1,0 +1,124 @@
+internal import DomainCalendar
+internal import DomainCore
+internal import KVStore
+
+/// An edit of one part of a split series, as it applies to the later parts. They take only the members that changed.
+struct SeriesEdit {
+    let old: MeetingDetails
+    let new: MeetingDetails
+
+    /// Returns the new details of the edited part, followed by those of the later parts.
+    ///
+    /// - Throws: `invalid` if the edit moves the boundary between two parts, or makes them overlap.
+    // Inlined into an async function, several typed error paths crash the optimizer of Swift 6.3.1.
+    @inline(never)
+    func applied(to later: [MeetingDetails]) throws -> [MeetingDetails] {
+        if new.timeZone == old.timeZone, new.recurrence?.end != old.recurrence?.end {
+            let rule = "must keep its end, because the series continues on \(later[0].start.date). "
+            throw DomainError.invalid(
+                "/recurrence",
+                "continued",
+                rule + "Change the end from that date, or cancel dates"
+            )
+        }
+        var parts = [new] + later.map(withChangedMembers)
+        if new.hasSameSlots(as: old) { return parts }
+        if new.recurrence?.pattern(from: new.start.date) != old.recurrence?.pattern(from: old.start.date) {
+            moveDays(of: &parts, from: [old] + later)
+        }
+        for (part, next) in zip(parts, parts.dropFirst()) {
+            guard let last = part.series?.last, last.local.date < next.start.date else {
+                let rule = "must leave these dates before \(next.start.date), from which the series was changed earlier"
+                throw DomainError.invalid("/start", "continued", rule)
+            }
+        }
+        return parts
+    }
+
+    private func withChangedMembers(_ details: MeetingDetails) -> MeetingDetails {
+        var part = details
+        func copy(_ member: WritableKeyPath<MeetingDetails, some Equatable>) {
+            if new[keyPath: member] != old[keyPath: member] { part[keyPath: member] = new[keyPath: member] }
+        }
+        copy(\.name)
+        copy(\.timeZone)
+        copy(\.durationMinutes)
+        copy(\.location)
+        copy(\.link)
+        copy(\.agenda)
+        copy(\.reminderMinutes)
+        if new.start.minuteOfDay != old.start.minuteOfDay {
+            part.start = LocalDateTime(part.start.date, minute: new.start.minuteOfDay)
+        }
+        return part
+    }
+
+    /// Gives all parts the new rule, and moves the boundaries between them along with their dates.
+    private func moveDays(of parts: inout [MeetingDetails], from before: [MeetingDetails]) {
+        guard var rule = new.recurrence else { return }
+        for index in parts.indices.reversed() {
+            guard let end = parts[index].recurrence?.end else { continue }
+            rule.end = end
+            if index + 1 < parts.count {
+                let following = before[index].series?.last.flatMap {
+                    before[index].endlessSeries?.first(after: $0.instant)
+                }
+                let next = parts[index + 1].start.date
+                let boundary = min(next, following.map { movedDay(of: $0.local) } ?? next)
+                rule.end = .untilLocal(LocalDateTime(boundary).adding(minutes: -1))
+            }
+            parts[index].recurrence = rule
+            parts[index].start = LocalDateTime(
+                movedDay(of: before[index].start),
+                minute: parts[index].start.minuteOfDay
+            )
+        }
+    }
+
+    /// Shifts a time as far as the start was shifted, and returns the nearest day of the new rule.
+    private func movedDay(of local: LocalDateTime) -> CalendarDate {
+        let shifted = local.adding(minutes: new.start.minutesSince1970 - old.start.minutesSince1970)
+        guard let series = new.endlessSeries else { return shifted.date }
+        let earlier = series.last(before: series.zone.instant(of: shifted))
+        let later = series.occurrences(from: shifted).first { _ in true }
+        func distance(_ time: LocalDateTime) -> Int { abs(time.minutesSince1970 - shifted.minutesSince1970) }
+        return ([later, earlier].compactMap { $0?.local }.min { distance($0) < distance($1) } ?? shifted).date
+    }
+}
+
+extension MeetingDetails {
+    fileprivate var series: OccurrenceSeries? {
+        try? OccurrenceSeries(start: start, zone: NamedTimeZone(storedOrUTC: timeZone), rule: recurrence)
+    }
+
+    fileprivate var endlessSeries: OccurrenceSeries? {
+        var endless = self
+        endless.recurrence?.end = .never
+        return endless.series
+    }
+}
+
+extension Meetings {
+    /// Applies an edit of `meeting` to its later parts, and returns the details that `meeting` must then get.
+    func apply(
+        _ edit: SeriesEdit,
+        after meeting: Meeting,
+        by user: UserID,
+        at now: Instant,
+        in txn: Transaction
+    ) async throws -> MeetingDetails {
+        let later = try await txn.parts(after: meeting).filter { $0.isComing(at: now) }
+        if later.isEmpty { return edit.new }
+        let canonical = SeriesEdit(old: edit.old, new: try edit.new.validated(at: txn.level))
+        let edited = try canonical.applied(to: later.map(\.details))
+        for (old, details) in zip(later, edited.dropFirst()) where details != old.details {
+            var part = old
+            let change = try await apply(details, to: &part, by: user, at: now, in: txn)
+            try await save(&part, replacing: old, at: now, in: txn)
+            guard let change else { continue }
+            let number = try await services.ids.mint(1)[0]
+            try announce(MeetingFact(change, of: part, number: number, by: user), in: txn)
+        }
+        return edited[0]
+    }
+}
