@@ -91,6 +91,30 @@ import Testing
         return attempts
     }
 
+    @Test func aQueuedTransactionLocksAfterHalfOfItsTime() throws {
+        let cluster = try MeteredCluster()
+        let database = Database(cluster)
+        let key = Self.domain[0]
+        try cluster.run {
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                group.addTask {
+                    var permit = RetryPermit()
+                    try await permit.acquire(for: key, from: cluster, until: cluster.now + .seconds(1))
+                    await cluster.sleep(.milliseconds(200))
+                    permit.release()
+                }
+                let start = cluster.now
+                _ = try await database.transact(patience: .seconds(2)) { transaction in
+                    _ = try await transaction.get(key)
+                    if transaction.attempt.locked.isEmpty { _ = try await database.transact { $0.put([1], at: key) } }
+                    transaction.delete(key)
+                }
+                expect(cluster.now > start + .seconds(1))
+                try await group.waitForAll()
+            }
+        }
+    }
+
     @Test func aWaiterThatTimesOutLeavesTheRetryQueue() throws {
         let cluster = try MeteredCluster()
         let key = Self.domain[0]

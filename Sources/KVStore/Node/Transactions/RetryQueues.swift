@@ -5,7 +5,8 @@
 struct RetryQueues {
     struct Waiter {
         let lastTick: Int
-        let reply: (Result<Void, TransactionError>) -> Void
+        /// Receives whether there was a queue.
+        let reply: (Result<Bool, TransactionError>) -> Void
     }
 
     /// A key is present while a transaction is retrying. Iterate in key order only, for determinism.
@@ -20,7 +21,7 @@ extension Transactions {
     fileprivate func enterRetryQueue(of key: [UInt8], _ waiter: RetryQueues.Waiter) {
         guard let count = retryQueues.waiters[key]?.count else {
             retryQueues.waiters[key] = []
-            return waiter.reply(.success(()))
+            return waiter.reply(.success(false))
         }
         guard count < RetryQueues.maxWaiters else { return waiter.reply(.failure(.conflict(key: key))) }
         retryQueues.waiters[key]?.append(waiter)
@@ -28,7 +29,7 @@ extension Transactions {
 
     fileprivate func leaveRetryQueue(of key: [UInt8]) {
         if retryQueues.waiters[key]?.isEmpty == false, let next = retryQueues.waiters[key]?.removeFirst() {
-            next.reply(.success(()))
+            next.reply(.success(true))
         } else {
             retryQueues.waiters[key] = nil
         }
@@ -48,6 +49,14 @@ extension Transactions {
 /// the queues cannot deadlock. Only a store loop has queues; other backends do not wait.
 struct RetryPermit {
     private var held: (key: [UInt8], node: any LoopTransactionBackend)?
+    private var optimisticUntil: MonotonicTime?
+
+    /// Whether a conflict is ordinary for a burst, and no reason to take locks. The heads of the nodes' queues compete, and
+    /// one wins each round, whereas their shared locks would block each other. This ends in time to prevent starvation.
+    func expectsConflict(on key: [UInt8]) -> Bool {
+        guard let held, held.key == key, let optimisticUntil else { return false }
+        return held.node.now < optimisticUntil
+    }
 
     mutating func acquire(
         for key: [UInt8],
@@ -58,11 +67,12 @@ struct RetryPermit {
         release()
         // Otherwise the head of a long queue would always be about to time out, and would never commit.
         let timeout = node.remaining(until: deadline) * 3 / 4
-        try await node.transacting(orElse: .stopping) { loop, reply in
+        let hasWaited: Bool = try await node.transacting(orElse: .stopping) { loop, reply in
             let waiter = RetryQueues.Waiter(lastTick: loop.ticks + loop.ticks(of: timeout), reply: reply)
             loop.transactions.enterRetryQueue(of: key, waiter)
         }
         held = (key, node)
+        optimisticUntil = hasWaited ? node.now + node.remaining(until: deadline) / 2 : nil
     }
 
     mutating func release() {

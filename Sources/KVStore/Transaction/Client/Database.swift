@@ -8,7 +8,7 @@
 ///
 /// **Retries.** After a conflict, the closure runs again on a newer snapshot, until the deadline. It must therefore
 /// have no side effects. After ``lockingAfter`` conflicts it takes locks on what it reads, so that it finishes even
-/// under heavy contention.
+/// under heavy contention. A burst on one of the domain's keys first waits in a queue.
 ///
 /// **Outcomes.** A normal return means committed and durable. Every error except `unknown` means that nothing changed
 /// and nothing will. To run exactly once despite `unknown`, a transaction inserts a record under an idempotency key and
@@ -59,7 +59,7 @@ public struct Database: Sendable {
                 // Without a key, the attempt was only too slow.
                 if !key.isEmpty { timeoutError = .conflict(key: key) }
                 guard backend.remaining(until: deadline) > .zero else { throw timeoutError }
-                contention.noteConflict(on: key, of: transaction)
+                if !permit.expectsConflict(on: key) { contention.noteConflict(on: key, of: transaction) }
                 if key.first == KeySpace.domain, transaction.rewrites(key) {
                     try await permit.acquire(for: key, from: backend, until: deadline)
                     scope?.discard()
