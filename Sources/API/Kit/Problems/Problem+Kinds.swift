@@ -61,7 +61,7 @@ extension Problem {
         )
     }
 
-    static func bodyTooLarge(limitBytes: Int) -> Problem {
+    package static func bodyTooLarge(limitBytes: Int) -> Problem {
         Problem(
             status: .contentTooLarge,
             code: "body-too-large",
