@@ -27,6 +27,7 @@ from promises import (
     queued,
     reimports,
     site,
+    split_series,
     surface,
     symbols,
 )
@@ -133,6 +134,11 @@ def check_jobs(folder, player):
     return report(folder, "jobs", breaks), compared
 
 
+def check_series(folder, player):
+    breaks, compared = yield from split_series.breaks(player)
+    return report(folder, "series", breaks), compared
+
+
 def check_closed(folder, player):
     breaks, compared = yield from closed.breaks(folder, player)
     return report(folder, "closed", breaks), compared
@@ -206,6 +212,7 @@ SHARED = {
     "imports": (check_imports, "start.json"),
     "orders": (check_orders, closed.FILE),
     "closed": (check_closed, closed.FILE),
+    "series": (check_series, "start.json"),
     "jobs": (check_jobs, "start.json"),
     "site": (check_site, "tables.json"),
 }
@@ -227,6 +234,8 @@ def applies(folder, name):
         return folder.path.name == order_books.RELEASE
     if name == "jobs":
         return folder.path.name == dispatch_jobs.RELEASE
+    if name == "series":
+        return folder.path.name == split_series.RELEASE
     if name == "imports":
         return folder.path.name in reimports.RELEASES
     # Only a record of additions has a continuous backup, and its books need no backfill.

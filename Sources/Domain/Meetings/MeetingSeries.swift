@@ -1,5 +1,5 @@
 internal import DomainAccounts
-package import DomainCore
+internal import DomainCore
 internal import KVStore
 
 /// How far a request reaches in a series that was split by a change of "this and following".
@@ -21,20 +21,6 @@ package struct MeetingSeries: Sendable {
     package var current: MeetingView {
         let coming = parts.filter { $0.meeting.isComing(at: $0.now) && !$0.current.isCancelled }
         return coming.min { $0.current < $1.current } ?? parts[parts.count - 1]
-    }
-
-    /// Returns the first occurrences of all parts, by start, that end after `from` and start before `to`.
-    package func dates(
-        from: Instant? = nil,
-        to: Instant? = nil,
-        limit: Int
-    ) -> [(part: MeetingView, occurrence: MeetingOccurrence)] {
-        let all = parts.flatMap { part in
-            MeetingTimetable(part.meeting).occurrences(from: from, to: to, limit: limit).map {
-                (part: part, occurrence: $0)
-            }
-        }
-        return Array(all.sorted { $0.occurrence < $1.occurrence }.prefix(limit))
     }
 }
 

@@ -8,6 +8,10 @@ extension MeetingsCapability: RightsProvider {
         Grant("meeting-answer-notices", endsWith: [.removal], jobs: [MeetingFact.kind]),
     ]
 
+    package static func rightsSweeps(_ registry: ServiceRegistry) -> [RightsSweep] {
+        [registry[Meetings.self].handover]
+    }
+
     /// These reach people only through a ``MeetingNoticeJob``.
     package static let unconditionalJobs = [
         MeetingTimer.kind, MeetingFanOut.kind, AttendeeCopyJob.kind, GuestErasure.kind,

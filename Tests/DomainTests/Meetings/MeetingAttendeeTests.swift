@@ -143,6 +143,26 @@ import Testing
         }
     }
 
+    @Test func theEndOfARoleHandsOverItsMeetings() async throws {
+        try await World.run { world in
+            let organizations = world.registry[Organizations.self]
+            let owner = Actor(user: world.berta, roles: .donor)
+            var club = OrganizationID(1)
+            _ = try await organizations.create(name: "Club", owner, once: nil) {
+                club = $0.id
+                return RecordedResponse(status: 201, content: [])
+            }
+            _ = try await organizations.setRole(.manager, of: world.ada, in: club, owner)
+            for _ in 0..<4 { _ = try await world.create(for: .organization(club)) }
+            _ = try await organizations.setRole(.member, of: world.ada, in: club, owner)
+            expect(try await world.facts() == [])
+            var filter = MeetingFilter()
+            filter.isOwn = true
+            let hosted = try await world.meetings.list(filter, for: world.berta, PageRequest()).items.map(\.meeting)
+            #expect(hosted.count == 4 && hosted.allSatisfy { $0.hosts == [world.ada, world.berta] })
+        }
+    }
+
     @Test func erasureRejectsComingMeetingsAndRemovesTexts() async throws {
         try await World.run { world in
             let past = try await world.create("2027-03-02T10:00")

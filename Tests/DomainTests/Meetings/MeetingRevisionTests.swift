@@ -40,7 +40,9 @@ import Testing
             expect(try await world.starts(of: id) == ["03-02T17:30", "03-09T17:30x", "03-16T17:30"])
             expect(try await Self.agenda(on: "2027-03-16T18:30", of: id, world) == "Budget")
             expect(try await world.attendees(of: id)[0].answer(for: World.local("2027-03-16T18:30")) == .rejected)
-            expect(try await world.change(id) { $0.start = World.local("2027-03-03T18:30") }.changes == [])
+            try await world.change(id) { $0.start = World.local("2027-03-03T18:30") }
+            expect(try await world.starts(of: id) == ["03-03T17:30", "03-10T17:30", "03-17T17:30"])
+            expect(try await Self.agenda(on: "2027-03-17T18:30", of: id, world) == "Budget")
         }
     }
 
@@ -72,7 +74,8 @@ import Testing
             expect(try await Self.agenda(on: "2027-03-23T18:30", of: later.id, world) == "Budget")
             let attendees = try await world.attendees(of: later.id)
             #expect(attendees.map(\.answer) == [.accepted, .invited] && attendees[0].isOutdated(in: later))
-            expect(try await world.facts() == [.invited([ids[0], ids[1]]), .changed(occurrence: nil)])
+            let shortened = MeetingFact.Change.shortened(from: World.local("2027-03-09T18:00"), isContinued: true)
+            expect(try await world.facts() == [.invited([ids[0], ids[1]]), shortened])
             expect(try await world.view(id).meeting.next == later.id && later.previous == id)
         }
     }

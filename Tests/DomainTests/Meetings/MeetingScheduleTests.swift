@@ -28,7 +28,9 @@ import Testing
             expect(try await world.facts() == facts)
 
             try await world.change("2027-03-16T10:00", of: id) { $0.start = nil }
-            expect(try await world.change("2027-03-23T10:00", of: id) { $0.isCancelled = false }.changes == [])
+            var movedBack = OccurrenceChange(World.local("2027-03-16T10:00"))
+            movedBack.timeSequence = 3
+            expect(try await world.change("2027-03-23T10:00", of: id) { $0.isCancelled = false }.changes == [movedBack])
             expect(
                 try await world.refusal { try await world.change("2027-03-17T10:00", of: id) { _ in } } == "not-found"
             )
@@ -79,7 +81,7 @@ import Testing
             }
             let shorter = try await world.change(id) { $0.recurrence?.end = .count(3) }
             #expect((shorter.sequence, shorter.timeSequence) == (1, 0))
-            #expect(shorter.changes.map(\.occurrence) == [World.local("2027-03-03T10:00")])
+            expect(try await world.starts(of: id) == ["03-02T09:00", "03-03T09:00", "03-04T09:00", "03-09T09:00x"])
             try await world.advance(to: "2027-03-04T10:00")
             expect(try await world.view(id).meeting.status == .ended)
         }

@@ -50,7 +50,10 @@ struct MeetingWorld: Sendable {
         }
         workers = JobWorkers(
             services,
-            JobHandlers([meetings.timerHandler, meetings.copyHandler, GuestErasure.handler(meetings), collector]),
+            JobHandlers([
+                meetings.timerHandler, meetings.copyHandler, GuestErasure.handler(meetings),
+                RightsSweep.handler(registry), collector,
+            ]),
             .init(sleep: { _ in })
         )
         var users: [UserID] = []
@@ -135,17 +138,41 @@ struct MeetingWorld: Sendable {
         try await meetings.change(Self.local(occurrence), of: id, seen: view(id).version, by: ada, edit).meeting.meeting
     }
 
+    /// Changes an occurrence and those that follow it, and returns the part that has them.
+    func split(_ id: MeetingID, at occurrence: String, _ edit: (inout MeetingDetails) -> Void) async throws -> MeetingID
+    {
+        try await meetings.change(from: Self.local(occurrence), of: id, seen: nil, by: ada, edit).meeting.id
+    }
+
+    func upload() async throws -> AttachmentID {
+        var id = AttachmentID(1)
+        let file = FileUpload(name: "paper.txt", mediaType: nil, content: [65])
+        _ = try await registry[Attachments.self].upload(file, by: ada, once: nil) {
+            id = $0.id
+            return RecordedResponse(status: 201, content: [])
+        }
+        return id
+    }
+
+    func dates(of id: MeetingID) async throws -> [OccurrenceView] {
+        try await meetings.occurrences(as: .user(ada, of: id), from: nil, to: nil, PageRequest()).items
+    }
+
     func take(_ step: Meeting.Step, of id: MeetingID) async throws {
         _ = try await meetings.take(step, of: id, by: ada, once: nil, answer: Self.respond)
     }
 
     /// Invites users by name, and guests by address.
-    @discardableResult func invite(_ names: [String], to id: MeetingID) async throws -> [AttendeeID] {
+    @discardableResult func invite(
+        _ names: [String],
+        to id: MeetingID,
+        scope: MeetingScope = .part
+    ) async throws -> [AttendeeID] {
         let invitees = names.map {
             $0.contains("@") ? MeetingInvitee.guest(email: $0, name: "Guest") : .user(username: $0)
         }
         var ids: [AttendeeID] = []
-        _ = try await meetings.invite(invitees, to: id, by: ada, once: nil) { _, attendees in
+        _ = try await meetings.invite(invitees, to: id, by: ada, scope: scope, once: nil) { _, attendees in
             ids = attendees.map(\.id)
             return RecordedResponse(status: 200, content: [])
         }
@@ -181,6 +208,14 @@ struct MeetingWorld: Sendable {
     ) async throws -> MeetingView {
         let reply = MeetingReply(answer: answer, occurrence: occurrence.map(Self.local), sequence: sequence)
         return try await meetings.answer(reply, as: .user(user, of: id))
+    }
+
+    /// Returns a user's answer for each occurrence, or `invited` if it is outdated.
+    func answers(of user: UserID, in id: MeetingID) async throws -> [MeetingAnswer] {
+        let view = try await meetings.view(as: .user(user, of: id))
+        return try await dates(of: id).compactMap {
+            view.attendee?.currentAnswer(for: $0.occurrence.occurrence, in: view.meeting)
+        }
     }
 
     func rate(_ rating: Int, _ id: MeetingID, as user: UserID, on occurrence: String? = nil) async throws {

@@ -21,6 +21,7 @@ package enum MeetingSchemas {
         .id("id") { $0.meeting.id }, .text("name") { $0.meeting.name },
         .id("organizationId") { $0.meeting.organization }, .id("eventId", .orNull) { $0.meeting.event },
         .id("creatorId") { $0.meeting.creator },
+        .id("hostId", "Who is notified of answers: the creator, or their successor.") { $0.meeting.host },
     ]
 
     private static let details: [ResponseSchema<Timed>.Member] = [

@@ -18,6 +18,36 @@ import Testing
         return try await client.send(.post, "/v1/meetings", as: user, body: body)
     }
 
+    @Test func routesReachOtherPartsOnlyWithTheScopeOfTheSeries() async throws {
+        try await MailedSite().test { client in
+            let ada = try await client.user("ada")
+            let created = try await Self.create(
+                #""start": "2025-10-21T10:00", "recurrence": "FREQ=WEEKLY""#,
+                client,
+                as: ada
+            )
+            let first = try #require(created.headers[.location])
+            let following = first + "/occurrences/2025-10-28T10:00/following"
+            let split = try await client.send(
+                .patch,
+                following,
+                as: ada,
+                ifMatch: created.headers[.eTag],
+                body: #"{"location": "Hall"}"#
+            )
+            let later = "/v1/meetings/" + (try #require(split.json["id"].string))
+            for (query, count) in [("", 0), ("?scope=series", 1)] {
+                let guest = #"{"attendees": [{"email": "gus@example.org"}]}"#
+                expect(try await client.send(.post, first + "/attendees" + query, as: ada, body: guest).status == 200)
+                expect(try await client.send(.get, later + "/attendees", as: ada).json["items"].array?.count == count)
+            }
+            for (query, status) in [("", "scheduled"), ("?scope=series", "cancelled")] {
+                expect(try await client.send(.post, first + "/cancel" + query, as: ada).status == 200)
+                expect(try await client.send(.get, later, as: ada).json["status"].string == status)
+            }
+        }
+    }
+
     @Test func aSeriesIsCreatedChangedAndCancelled() async throws {
         try await MailedSite().test { client in
             let ada = try await client.user("ada")

@@ -1,0 +1,163 @@
+import Domain
+import KVStore
+import ModelStore
+import TestAssertions
+import Testing
+
+@testable import DomainMeetings
+
+/// A date of a series has its own answers, texts and files. 2 March 2027 is a Tuesday.
+@Suite struct MeetingDateTests {
+    private typealias World = MeetingWorld
+    private let first = "2027-03-02T18:00"
+    private let second = "2027-03-09T18:00"
+    private let third = "2027-03-16T18:00"
+
+    @Test func answersAreCountedAndListedByDate() async throws {
+        try await World.run { world in
+            let id = try await world.create(first, "FREQ=WEEKLY")
+            try await world.invite(["berta", "carl"], to: id)
+            func names(_ filter: AttendeeFilter) async throws -> [String] {
+                try await world.meetings.attendees(of: id, for: world.ada, matching: filter, PageRequest()).page.items
+                    .map(\.name)
+            }
+            // A search must not disclose the name of somebody who has not accepted.
+            expect(try await names(AttendeeFilter(words: "name of")) == [])
+            for user in [world.berta, world.carl] { try await world.answer(.accepted, id, as: user) }
+            try await world.answer(.rejected, id, as: world.carl, on: second)
+            let tally = try await world.meetings.tally(of: world.view(id), on: World.local(second))
+            #expect(tally == MeetingTally(invited: 0, accepted: 1, rejected: 1, maybe: 0))
+            expect(
+                try await names(AttendeeFilter(answer: .rejected, occurrence: World.local(second))) == ["Name of carl"]
+            )
+            expect(try await names(AttendeeFilter(words: "BERTA")) == ["Name of berta"])
+        }
+    }
+
+    @Test func aMovedDateAsksAgain() async throws {
+        try await World.run { world in
+            let id = try await world.create(first, "FREQ=WEEKLY;COUNT=3")
+            try await world.invite(["berta"], to: id)
+            try await world.answer(.accepted, id, as: world.berta)
+            try await world.change(second, of: id) { $0.start = World.local("2027-03-11T18:00") }
+            try await world.change(third, of: id) { $0.location = "Hall" }
+            expect(try await world.answers(of: world.berta, in: id) == [.accepted, .invited, .accepted])
+            let late = try await world.refusal {
+                try await world.answer(.maybe, id, as: world.berta, on: second, sequence: 0)
+            }
+            #expect(late == "meeting-changed")
+            try await world.answer(.maybe, id, as: world.berta, sequence: 0)
+            expect(try await world.answers(of: world.berta, in: id) == [.maybe, .invited, .maybe])
+            try await world.answer(.maybe, id, as: world.berta)
+            expect(try await world.answers(of: world.berta, in: id) == [.maybe, .maybe, .maybe])
+            try await world.change(second, of: id) { $0.start = nil }
+            expect(try await world.answers(of: world.berta, in: id) == [.maybe, .invited, .maybe])
+        }
+    }
+
+    @Test func heldDatesKeepTheirAnswers() async throws {
+        try await World.run { world in
+            let id = try await world.create(first, "FREQ=WEEKLY;COUNT=3")
+            try await world.invite(["berta"], to: id)
+            try await world.answer(.accepted, id, as: world.berta)
+            try await world.answer(.rejected, id, as: world.berta, on: second)
+            try await world.advance(to: "2027-03-10T00:00")
+            try await world.change(id) { $0.durationMinutes = 90 }
+            expect(try await world.answers(of: world.berta, in: id) == [.accepted, .rejected, .invited])
+            try await world.answer(.maybe, id, as: world.berta)
+            expect(try await world.answers(of: world.berta, in: id) == [.accepted, .rejected, .maybe])
+        }
+    }
+
+    @Test func heldDatesKeepTheirTextsAndPlace() async throws {
+        try await World.run { world in
+            let id = try await world.create(first, "FREQ=WEEKLY;COUNT=3")
+            // The second date is under way at the second edit.
+            for (now, text) in [("03T00:00", "Draft"), ("09T17:30", "Roof"), ("10T00:00", "Budget")] {
+                try await world.advance(to: "2027-03-" + now)
+                try await world.change(id) { ($0.agenda, $0.location) = (text, text) }
+            }
+            try await world.change(second, of: id) { $0.minutes = "Agreed" }
+            expect(try await world.dates(of: id).map(\.agenda) == [nil, "Roof", "Budget"])
+            expect(try await world.dates(of: id).map(\.occurrence.location) == [nil, "Roof", "Budget"])
+            var filter = MeetingFilter()
+            filter.words = "roof"
+            expect(try await world.meetings.list(filter, for: world.ada, PageRequest()).items.count == 1)
+            try await world.change(first, of: id) { $0.agenda = "Budget" }
+            expect(try await world.dates(of: id).map(\.agenda) == ["Budget", "Roof", "Budget"])
+        }
+    }
+
+    @Test func notesAndFilesFollowANewWeekdayAndASplit() async throws {
+        try await World.run { world in
+            let (id, file) = (try await world.create(first, "FREQ=WEEKLY;COUNT=3"), try await world.upload())
+            try await world.change(third, of: id) { ($0.agenda, $0.attachments) = ("Budget", [file]) }
+            try await world.change(id) { $0.start = World.local("2027-03-03T18:00") }
+            expect(try await world.dates(of: id).map(\.agenda) == [nil, nil, "Budget"])
+            let later = try await world.split(id, at: "2027-03-10T18:00") { $0.start = World.local("2027-03-08T18:00") }
+            expect(try await world.dates(of: later).map(\.attachments) == [[], [file]])
+            expect(
+                try await world.registry[Attachments.self].files([file]).map(\.owner) == [
+                    AttachmentOwner(.meeting, later)
+                ]
+            )
+        }
+    }
+
+    @Test func aDroppedDateKeepsItsNotes() async throws {
+        try await World.run { world in
+            let id = try await world.create(first, "FREQ=WEEKLY;COUNT=3")
+            try await world.change(third, of: id) { $0.agenda = "Budget" }
+            _ = try await world.meetings.cancel(from: World.local(second), of: id, seen: nil, by: world.ada)
+            expect(try await world.facts().last == .shortened(from: World.local(second), isContinued: false))
+            expect(try await world.starts(of: id) == ["03-02T17:00", "03-16T17:00x"])
+            expect(try await world.breaches() == [])
+            let refusals = [
+                try await world.refusal { try await world.change(third, of: id) { $0.isCancelled = false } },
+                try await world.refusal { try await world.change(id) { $0.recurrence = nil } },
+            ]
+            #expect(refusals == ["illegal-transition", "illegal-transition"])
+            try await world.change(id) { $0.recurrence?.end = .count(3) }
+            expect(try await world.starts(of: id) == ["03-02T17:00", "03-09T17:00", "03-16T17:00"])
+            expect(try await world.dates(of: id).map(\.agenda) == [nil, nil, "Budget"])
+        }
+    }
+
+    @Test func erasureDeletesTheFilesAndEarlierTextsOfDates() async throws {
+        try await World.run { world in
+            let id = try await world.create(first, "FREQ=WEEKLY;COUNT=2") {
+                ($0.agenda, $0.location) = ("Will", "Home")
+            }
+            let file = try await world.upload()
+            try await world.invite(["berta"], to: id)
+            try await world.change(first, of: id) { $0.attachments = [file] }
+            try await world.advance(to: "2027-03-03T00:00")
+            try await world.change(id) { $0.agenda = "Other" }
+            let personalData = world.registry[PersonalData.self]
+            _ = try await personalData.beginErasure(of: world.ada, by: world.ada)
+            while try await !personalData.continueErasure(of: world.ada) {}
+            let held = try await world.meetings.occurrence(World.local(first), as: .user(world.berta, of: id))
+                .occurrence
+            #expect(held.agenda == nil && held.occurrence.location == nil)
+            expect(try await world.registry[Attachments.self].files([file]) == [])
+        }
+    }
+
+    @Test func levelSixStoresNoNewFormatAndLosesNoNotes() async throws {
+        try await World.run { world in
+            world.model.level = 6
+            let (id, file) = (try await world.create(first, "FREQ=WEEKLY;COUNT=4"), try await world.upload())
+            try await world.change(third, of: id) { ($0.agenda, $0.durationMinutes) = ("Budget", 30) }
+            try await world.advance(to: "2027-03-03T00:00")
+            let refusals = [
+                try await world.refusal { try await world.change(third, of: id) { $0.attachments = [file] } },
+                try await world.refusal { try await world.change(id) { $0.recurrence?.end = .count(2) } },
+            ]
+            #expect(refusals == ["upgrade-not-finished", "illegal-transition"])
+            try await world.change(id) { $0.location = "Hall" }
+            let meeting = try await world.change(id) { $0.recurrence?.end = .count(3) }
+            #expect(meeting.heldDetails == [] && meeting.changes[0].timeSequence == nil)
+            expect(try await world.facts().last == .changed(occurrence: nil))
+        }
+    }
+}
