@@ -32,10 +32,12 @@ extension Meetings {
         let snapshot = try await services.database.snapshot()
         let view = try await view(as: .user(user, of: id), in: snapshot)
         guard view.role == .organizer else { throw DomainError.notFound }
+        let date = filter.occurrence.flatMap(MeetingTimetable(view.meeting).occurrence(at:))
         let search = TextSearch(filter.words ?? "")
         let found: Page<MeetingAttendee> = try await page.select(
             where: { attendee in
-                guard !attendee.isRemoved, search.matches([attendee.name, attendee.email]) else { return false }
+                guard attendee.isInvited(to: date, of: view.meeting), search.matches([attendee.name, attendee.email])
+                else { return false }
                 return filter.answer == nil
                     || filter.answer == attendee.countedAnswer(for: filter.occurrence, in: view.meeting)
             },
@@ -63,10 +65,11 @@ extension Meetings {
         let whole = try await snapshot.tally(of: meeting.id)
         if meeting.recurrence == nil { return whole }
         guard whole.total <= Self.maxAttendeesCounted else { return nil }
+        let date = MeetingTimetable(meeting).occurrence(at: occurrence)
         var counts: [MeetingAnswer: Int64] = [:]
         var cursor = snapshot.all(MeetingAttendee.self, under: MeetingKeys.attendees(of: meeting.id))
         while let page = try await cursor.nextPage() {
-            for attendee in page.items.map(\.record) where !attendee.isRemoved {
+            for attendee in page.items.map(\.record) where attendee.isInvited(to: date, of: meeting) {
                 counts[attendee.countedAnswer(for: occurrence, in: meeting), default: 0] += 1
             }
         }
@@ -80,6 +83,13 @@ extension Meetings {
 }
 
 extension MeetingAttendee {
+    /// A date that was held before the invitation does not count, unless the series was recorded afterwards.
+    fileprivate func isInvited(to date: MeetingOccurrence?, of meeting: Meeting) -> Bool {
+        if isRemoved { return false }
+        guard let date, meeting.recurrence != nil, exception(for: date.occurrence) == nil else { return true }
+        return date.endsAt > invitedAt || date.endsAt <= meeting.createdAt
+    }
+
     /// An outdated answer for a whole meeting still counts, because it keeps its place.
     fileprivate func countedAnswer(for occurrence: LocalDateTime?, in meeting: Meeting) -> MeetingAnswer {
         occurrence == nil || meeting.recurrence == nil ? answer : currentAnswer(for: occurrence, in: meeting)

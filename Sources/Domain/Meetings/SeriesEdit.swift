@@ -7,14 +7,26 @@ struct SeriesEdit {
     let old: MeetingDetails
     let new: MeetingDetails
 
+    /// Makes the new details canonical. An unchanged end may still move, so it is not yet checked against the start.
+    fileprivate func validated(at level: FeatureLevel) throws -> SeriesEdit {
+        guard let end = old.recurrence?.end, end == new.recurrence?.end else {
+            return SeriesEdit(old: old, new: try new.validated(at: level))
+        }
+        var details = new
+        details.recurrence?.end = .never
+        details = try details.validated(at: level)
+        details.recurrence?.end = end
+        return SeriesEdit(old: old, new: details)
+    }
+
     /// Returns the new details of the edited part, followed by those of the later parts.
     ///
     /// - Throws: `invalid` if the edit moves the boundary between two parts, or makes them overlap.
     // Inlined into an async function, several typed error paths crash the optimizer of Swift 6.3.1.
     @inline(never)
     func applied(to later: [MeetingDetails]) throws -> [MeetingDetails] {
-        if new.timeZone == old.timeZone, new.recurrence?.end != old.recurrence?.end {
-            let rule = "must keep its end, because the series continues on \(later[0].start.date). "
+        if let next = later.first, new.timeZone == old.timeZone, new.recurrence?.end != old.recurrence?.end {
+            let rule = "must keep its end, because the series continues on \(next.start.date). "
             throw DomainError.invalid(
                 "/recurrence",
                 "continued",
@@ -60,12 +72,18 @@ struct SeriesEdit {
             guard let end = parts[index].recurrence?.end else { continue }
             rule.end = end
             if index + 1 < parts.count {
-                let following = before[index].series?.last.flatMap {
-                    before[index].endlessSeries?.first(after: $0.instant)
-                }
                 let next = parts[index + 1].start.date
-                let boundary = min(next, following.map { movedDay(of: $0.local) } ?? next)
+                let boundary = min(next, movedEnd(of: before[index])?.following ?? next)
                 rule.end = .untilLocal(LocalDateTime(boundary).adding(minutes: -1))
+            } else if case .until(let until) = end, end == before[index].recurrence?.end, keepsRhythm,
+                let moved = movedEnd(of: before[index])
+            {
+                // The series neither loses its last date, nor regains the first one that was cancelled.
+                let zone = NamedTimeZone(storedOrUTC: parts[index].timeZone)
+                let earliest = zone.instant(of: LocalDateTime(moved.last, minute: parts[index].start.minuteOfDay))
+                rule.end = .until(
+                    max(earliest, min(until, zone.startOfDay(moved.following).advanced(by: .seconds(-1))))
+                )
             }
             parts[index].recurrence = rule
             parts[index].start = LocalDateTime(
@@ -73,6 +91,22 @@ struct SeriesEdit {
                 minute: parts[index].start.minuteOfDay
             )
         }
+    }
+
+    /// Whether the dates only move within their week or month. A start that is postponed further does not move the end.
+    private var keepsRhythm: Bool {
+        guard let rule = new.recurrence, rule.frequency == old.recurrence?.frequency,
+            rule.interval == old.recurrence?.interval
+        else { return false }
+        return abs(new.start.date.daysSince1970 - old.start.date.daysSince1970) < (rule.frequency == .weekly ? 7 : 31)
+    }
+
+    /// Returns the new days of a part's last occurrence, and of the one that would follow it.
+    private func movedEnd(of part: MeetingDetails) -> (last: CalendarDate, following: CalendarDate)? {
+        guard let last = part.series?.last, let following = part.endlessSeries?.first(after: last.instant) else {
+            return nil
+        }
+        return (movedDay(of: last.local), movedDay(of: following.local))
     }
 
     /// Shifts a time as far as the start was shifted, and returns the nearest day of the new rule.
@@ -108,8 +142,7 @@ extension Meetings {
         in txn: Transaction
     ) async throws -> MeetingDetails {
         let later = try await txn.parts(after: meeting).filter { $0.isComing(at: now) }
-        if later.isEmpty { return edit.new }
-        let canonical = SeriesEdit(old: edit.old, new: try edit.new.validated(at: txn.level))
+        let canonical = try edit.validated(at: txn.level)
         let edited = try canonical.applied(to: later.map(\.details))
         for (old, details) in zip(later, edited.dropFirst()) where details != old.details {
             var part = old

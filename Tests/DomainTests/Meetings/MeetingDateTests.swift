@@ -66,6 +66,8 @@ import Testing
             expect(try await world.answers(of: world.berta, in: id) == [.accepted, .rejected, .invited])
             try await world.answer(.maybe, id, as: world.berta)
             expect(try await world.answers(of: world.berta, in: id) == [.accepted, .rejected, .maybe])
+            try await world.invite(["carl"], to: id)
+            expect(try await world.meetings.tally(of: world.view(id), on: World.local(first))?.total == 1)
         }
     }
 

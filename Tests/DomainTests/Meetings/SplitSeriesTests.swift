@@ -95,6 +95,17 @@ import Testing
         }
     }
 
+    @Test(arguments: [("20270419", "05", 2), ("20270413", "07", 2), ("20270427", "21", 1)])
+    func theEndFollowsANewWeekdayButNoPostponement(until: String, day: String, dates: Int) async throws {
+        try await World.run { world in
+            let id = try await world.create("2027-04-06T18:00", "FREQ=WEEKLY;UNTIL=" + until)
+            _ = try await world.meetings.change(id, seen: nil, by: world.ada, scope: .series) {
+                $0.start = World.local("2027-04-\(day)T18:00")
+            }
+            expect(try await world.starts(of: id).count == dates)
+        }
+    }
+
     @Test func aPartThatHasEndedStaysInItsSeries() async throws {
         try await World.run { world in
             world.registry[ClusterSettings.self].set(.meetingArchiveDays, to: 1)

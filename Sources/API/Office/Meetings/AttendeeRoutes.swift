@@ -71,8 +71,13 @@ struct AttendeeRoutes: RouteGroup {
                 query: [Self.occurrence],
                 reply: .page(MeetingSchemas.attendee)
             ) { call in
-                let (meeting, page) = try await meetings.attendees(of: call.id("meeting"), for: call.user(), call.page)
                 let occurrence = try call.parameter(Self.occurrence)
+                let (meeting, page) = try await meetings.attendees(
+                    of: call.id("meeting"),
+                    for: call.user(),
+                    matching: AttendeeFilter(occurrence: occurrence),
+                    call.page
+                )
                 try Self.validate(occurrence, of: meeting)
                 let items = zip(page.items, try await meetings.mailStatuses(of: page.items)).map {
                     MeetingSchemas.Answered(attendee: $0, meeting: meeting, occurrence: occurrence, mail: $1)
