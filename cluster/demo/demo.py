@@ -34,6 +34,7 @@ NODES = (1, 2, 3)
 PORTS = {node: 7000 + node for node in NODES}
 PASSWORD = "correct horse battery"
 ORGANIZER = "demo-organizer"
+AGENT = "demo-agent"
 # The page that introduces each system, by its label. The samples' other pages are printed with --all-links.
 SYSTEMS = {
     "donations": "a cause", "tickets": "an event", "wallet": "wallet", "meetings": "meeting", "support": "support",
@@ -292,9 +293,23 @@ def administrator():
     return Person(account["username"], account["password"])
 
 
+def support_agent(admin):
+    agent = Person(AGENT, name="Demo Agent")
+    path = f"/v1/users/{agent.id}"
+    roles = admin.get(path)["roles"]
+    if "agent" not in roles:
+        version = {"If-Match": admin.version(path)}
+        status, answer = admin.ask("PUT", f"{path}/roles", {"roles": [*roles, "agent"]}, headers=version)
+        if status != 200:
+            raise Trouble(f"{AGENT} cannot become an agent: {answer}")
+        agent.log_in()
+    return agent
+
+
 def cast(crowd):
-    scene = crowd.scene
-    return Demo(scene.organizer, administrator(), crowd.donors, scene.organization, scene.causes, scene.events)
+    scene, admin = crowd.scene, administrator()
+    agent = admin and support_agent(admin)
+    return Demo(scene.organizer, admin, agent, crowd.donors, scene.organization, scene.causes, scene.events)
 
 
 def add_samples(demo):
@@ -348,6 +363,7 @@ def show(pause, shows_all_links):
         print(f"""
 {links(demo, samples, shows_all_links)}
   sign in      as {ORGANIZER}, or as demo-donor-1 to demo-donor-{len(crowd.donors)}; password: {PASSWORD}
+  agent        {AGENT}, with the same password, answers the cases under support
   admin        the user name and password are in var/admin.json
   mails        http://127.0.0.1:7201/outbox
 

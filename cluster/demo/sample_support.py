@@ -21,15 +21,15 @@ def create(demo: Demo) -> dict[str, str]:
         demo.organizer, "Ticket does not scan", "The door page says “No ticket” for a printed code. What can I do?"
     )
     twice, is_new = raise_once(first, "Charged twice for one gift?", "My bank shows $50 twice. Did I give $100?")
-    if demo.admin and is_new:
+    if demo.agent and is_new:
         note = "One payment, one charge. The second line is the bank's reservation."
-        demo.admin.post(f"{CASES}/{twice}/messages", {"text": note, "internal": True})
+        demo.agent.post(f"{CASES}/{twice}/messages", {"text": note, "internal": True})
         answer = "You gave $50, once. Does your bank still show the second line as pending?"
-        demo.admin.post(f"{CASES}/{twice}/messages", {"text": answer})
-        demo.admin.post(f"{CASES}/{twice}/wait", {})
+        demo.agent.post(f"{CASES}/{twice}/messages", {"text": answer})
+        demo.agent.post(f"{CASES}/{twice}/wait", {})
     receipt, is_new = raise_once(last, "Where are my receipts?", "I need them for my tax return.")
-    if demo.admin and is_new:
-        demo.admin.post(
+    if demo.agent and is_new:
+        demo.agent.post(
             f"{CASES}/{receipt}/messages", {"text": "Open your page, then Gifts. Each gift has its receipt."}
         )
         last.post(f"{CASES}/{receipt}/close", {})

@@ -37,6 +37,8 @@ class Demo:
     organizer: User
     admin: User | None
     """None if var/admin.json is missing."""
+    agent: User | None
+    """Answers support cases. None without an admin, who gives the role."""
     donors: Sequence[User]
     organization: str
     causes: Sequence[str]

@@ -6,7 +6,9 @@ import Testing
 @testable import APITestSupport
 
 @Suite struct NavigationTests {
-    private static let sections = ["Overview", "Causes and events", "Donors", "Money", "Team", "More"]
+    private static let sections = [
+        "Overview", "Causes and events", "Donors", "Money", "Reports", "Meetings", "Helpers and orders", "Team", "More",
+    ]
 
     /// Opens every page that the menus lead to from one page, and returns those that have menus.
     private static func walk(from start: String, _ browser: Browser) async throws -> [Browser.Window] {
@@ -35,7 +37,7 @@ import Testing
         return names
     }
 
-    /// Returns the sidebar's open sections and its current page, such as `Money > Reports > Queries`.
+    /// Returns the sidebar's open sections and its current page, such as `Reports > Queries`.
     private static func position(of page: Browser.Window) -> String {
         page.html.matches(of: #/<a href="[^"]*" (?:aria-current="page"|class="open-section")[^>]*>([^<]*)/#)
             .map { String($0.1) }.joined(separator: " > ")
@@ -53,8 +55,8 @@ import Testing
             #expect(Set(overview.entries(of: "Sections")).isSuperset(of: ["Year end", "Deposits", "Activity"]))
             let positions = pages.map(Self.position)
             for start in [
-                "Gifts > Matching > Causes and events", "Donors > Import", "Money > Reports > Queries",
-                "More > Meetings", "More > Helpers and orders > Invoices",
+                "Gifts > Matching > Causes and events", "Donors > Import", "Reports > Queries",
+                "Meetings", "Helpers and orders > Invoices",
             ] {
                 #expect(positions.contains { $0.hasPrefix(start) }, "\(positions)")
             }
@@ -66,7 +68,21 @@ import Testing
             let berta = try await world.client.user("berta")
             try await world.put("/members/\(berta.id)", #"{"role": "member"}"#)
             let pages = try await Self.walk(from: "/organizations/\(world.organization)", world.browser(berta))
-            #expect(pages.first.map { Self.sections(of: $0) } == ["Causes and events", "Money", "Team", "More"])
+            #expect(
+                pages.first.map { Self.sections(of: $0) } == [
+                    "Causes and events", "Reports", "Meetings", "Team", "More",
+                ]
+            )
+        }
+    }
+
+    @Test func anAgentFindsSupportInTheSidebar() async throws {
+        try await CharityWorld.run { world in
+            let berta = try await world.client.user("berta")
+            try await world.put("/members/\(berta.id)", #"{"role": "member"}"#)
+            try await world.setRole("agent", of: berta)
+            let page = try await world.browser(berta).open("/organizations/\(world.organization)")
+            #expect(Self.sections(of: page).contains("Support"))
         }
     }
 

@@ -142,7 +142,7 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
     with phone(scene, manager, 30) as mia, phone(scene, helper, 30) as ivo, phone(scene, requester, 30) as ada:
         start_at(mia, "For organizers")
         mia.follow("Organize in your own name")
-        mia.navigate("More", "Helpers and orders")
+        mia.navigate("Helpers and orders")
         mia.follow("New service")
         fill(mia, {"Name": "Repairs", "Base fee": "20", "Name of the zone": "Town", "Radius, in kilometres": "2,5"})
         mia.press("Use my location as the centre")

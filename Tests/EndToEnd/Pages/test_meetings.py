@@ -68,7 +68,7 @@ def test_a_weekly_meeting_is_created_answered_moved_and_rated(scene):
         chair.go("/")
         page.get_by_role("link", name="For organizers").click()
         chair.follow("Organize in your own name")
-        chair.navigate("More", "Meetings")
+        chair.navigate("Meetings")
         chair.follow("New meeting")
         page.get_by_label("Name", exact=True).fill("Garden committee")
         # The first date is over, so that it takes feedback.

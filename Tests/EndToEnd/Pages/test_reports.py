@@ -47,7 +47,7 @@ def test_reports_are_downloaded_written_and_scheduled(scene):
         visitor.go("/")
         page.get_by_role("link", name="For organizers").first.click()
         visitor.follow("Organize in your own name")
-        visitor.navigate("Money", "Reports")
+        visitor.navigate("Reports")
         page.get_by_label("Report", exact=True).select_option(label="Donations")
         page.get_by_label("Period").select_option(label="This year")
         visitor.press("Create the report")

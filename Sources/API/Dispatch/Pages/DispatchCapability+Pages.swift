@@ -57,7 +57,7 @@ extension MenuContext {
 }
 
 extension Menu {
-    fileprivate static let helpers = Menu("Helpers and orders", in: .more, rank: 30)
+    fileprivate static let helpers = Menu("Helpers and orders", in: .organization, rank: 36)
     fileprivate static let consoleHelpers = Menu("Helpers", in: .console, rank: 40)
 }
 

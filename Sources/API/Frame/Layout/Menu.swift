@@ -2,7 +2,7 @@
 ///
 ///     account      organization ─┬─ causes ── event ── summary, …     console ─┬─ money
 ///     guest                      ├─ donors                                     ├─ people
-///                                ├─ money ─── reports, …                       └─ …
+///                                ├─ money, reports, …                          └─ …
 ///                                └─ team, more
 package final class Menu: Sendable {
     /// In English. Empty if the menu is named after the page's organization or event.

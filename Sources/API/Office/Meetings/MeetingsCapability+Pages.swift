@@ -13,7 +13,7 @@ extension MeetingsCapability: PageProvider {
         ) { context in
             try await context.hasAny { try await context.platform.meetings.list(MeetingFilter(), for: $0, $1) }
         },
-        MenuEntry("Meetings", "/meetings?organization={organization}", in: .more, rank: 20, role: .member),
+        MenuEntry("Meetings", "/meetings?organization={organization}", in: .organization, rank: 34, role: .member),
         MenuEntry("Meetings", "/console/meetings", in: .moderation, rank: 30),
     ]
 }

@@ -30,7 +30,7 @@ extension ReportsCapability: PageProvider {
 }
 
 extension Menu {
-    fileprivate static let reports = Menu("Reports", in: .money, rank: 30)
+    fileprivate static let reports = Menu("Reports", in: .organization, rank: 32)
 }
 
 extension ReportsCapability: NoticeLinkProvider {

@@ -5,12 +5,16 @@ internal import DomainSupport
 extension SupportCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [
         // Everybody else finds it in the footer.
-        MenuEntry(trKey("Support"), "/support", in: .account, rank: 70, covering: ["/support/"]) {
-            $0.actor?.roles.handlesCases == true
-        },
+        MenuEntry(trKey("Support"), "/support", in: .account, rank: 70, covering: ["/support/"]) { $0.isAgent },
+        MenuEntry("Support", "/support", in: .organization, rank: 38, role: .member) { $0.isAgent }.leavingMenu,
+        MenuEntry("Support", "/support", in: .console, rank: 35) { $0.isAgent }.leavingMenu,
         MenuEntry("Ask support", "/support/new?organizationId={organization}", in: .more, rank: 80),
         MenuEntry("Support agents", "/console/support", in: .consolePeople, rank: 20),
     ]
+}
+
+extension MenuContext {
+    fileprivate var isAgent: Bool { actor?.roles.handlesCases == true }
 }
 
 extension SupportCaseID {
