@@ -77,7 +77,7 @@ package struct Queries: Sendable {
             in: snapshot,
             receipts: receipts,
             limits: limits,
-            after: cursor ?? QueryCursor()
+            after: cursor ?? QueryCursor(at: services.database.level)
         )
     }
 

@@ -137,6 +137,24 @@ package struct Report: Record, Hashable {
 
     /// The period in local time, such as `2027-03-01 to 2027-03-31`. It omits a bound that the query ignores.
     package var periodText: String {
+        switch periodEnds {
+        case (nil, nil): "All time"
+        case (let first?, nil): "From \(first)"
+        case (nil, let last?): "Until \(last)"
+        case (let first?, let last?): first == last ? first : "\(first) to \(last)"
+        }
+    }
+
+    /// The title and the period without words, for a notification in any language: `Donations, 2027-03-01 – 2027-03-31`.
+    var titleWithPeriod: String {
+        let (first, last) = periodEnds
+        if first == nil, last == nil { return content.title }
+        let (start, end) = (first ?? "…", last ?? "…")
+        return content.title + ", " + (start == end ? start : "\(start) – \(end)")
+    }
+
+    /// The local start and end of the period, as far as the query uses them.
+    var periodEnds: (first: String?, last: String?) {
         let (from, to) = (try? QueryPlan(content.query))?.usedBounds(from: from, to: to) ?? (from, to)
         let zone = NamedTimeZone(storedOrUTC: timeZone)
         let (start, end) = (from.map(zone.localTime(at:)), to.map(zone.localTime(at:)))
@@ -144,12 +162,7 @@ package struct Report: Record, Hashable {
         let isWholeDays = [start, end].allSatisfy { ($0?.minuteOfDay ?? 0) == 0 }
         let first = start.map { isWholeDays ? $0.date.description : $0.spacedText }
         let last = end.map { isWholeDays ? $0.date.adding(days: -1).description : $0.spacedText }
-        return switch (first, last) {
-        case (nil, nil): "All time"
-        case (let first?, nil): "From \(first)"
-        case (nil, let last?): "Until \(last)"
-        case (let first?, let last?): first == last ? first : "\(first) to \(last)"
-        }
+        return (first, last)
     }
 
     var home: Home { Home(namedBy: id) }

@@ -26,6 +26,15 @@ import Testing
         #expect(nonEmpty > 180)
     }
 
+    @Test func textIsSortedAlphabeticallyOnceEveryNodeCanResumeThatOrder() async throws {
+        let world = try await QueryWorld()
+        for name in ["Zoe", "Émile", "de Vries", "Eva"] {
+            try await world.give([(world.event(name), 100)])
+        }
+        expect(try await world.lines("select event from gifts order by event") == ["de Vries", "Émile", "Eva", "Zoe"])
+        #expect(QueryCursor(at: 6).encoded == QueryCursor().encoded)
+    }
+
     @Test func noQueryDependsOnAnotherOrganization() async throws {
         let world = try await QueryWorld()
         let own = try await world.fill()
@@ -172,7 +181,7 @@ import Testing
             capacity: 1
         )
         for _ in 0..<2 { try collector.add([.text("USD"), .money(Money(.max, QueryWorld.usd))]) }
-        #expect(throws: QueryLimitError.sumTooLarge) { try collector.finish() }
+        #expect(throws: QueryLimitError.sumTooLarge) { try collector.finish(.alphabetical) }
     }
 
     /// Bursts of ids with long gaps between them, in lists of unequal lengths, below rows that the snapshot cannot see.

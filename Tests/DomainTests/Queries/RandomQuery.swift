@@ -69,9 +69,16 @@ struct RandomQuery {
         var result = sets.map { set in items.map { $0.of(set) } }
         // Stable sorts, from the least significant key.
         for (item, isDescending) in order.reversed() {
-            result.sort { isDescending ? Self.precedes($1[item], $0[item]) : Self.precedes($0[item], $1[item]) }
+            result.sort { isDescending ? Self.sortsBefore($1[item], $0[item]) : Self.sortsBefore($0[item], $1[item]) }
         }
         return Array(result.prefix(limit ?? .max))
+    }
+
+    private static func sortsBefore(_ a: QueryValue, _ b: QueryValue) -> Bool {
+        guard case .text(let left) = a, case .text(let right) = b, left.searchable != right.searchable else {
+            return precedes(a, b)
+        }
+        return precedes(.text(left.searchable), .text(right.searchable))
     }
 
     // MARK: Values

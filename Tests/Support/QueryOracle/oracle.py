@@ -2,7 +2,7 @@
 
     oracle.py ZONE COUNT < tables.json > cases.json
 
-SQLite gets the same text as Gala, plus the parts in «». Those convert local times and state Gala's default position of
+SQLite gets the same text as Gala, plus the parts in «». Those convert local times and state Gala's order of texts and
 nulls. The calendar functions come from Python's `zoneinfo`, and `avg` is replaced by one that rounds down.
 """
 
@@ -12,6 +12,7 @@ import random
 import re
 import sqlite3
 import sys
+import unicodedata
 import zoneinfo
 
 PERIODS = {
@@ -23,6 +24,11 @@ PERIODS = {
 }
 COMPARISONS = ["=", "==", "!=", "<>", "<", "<=", ">", ">="]
 DIRECTIONS = ["« nulls last»", " asc« nulls last»", " desc« nulls first»", " asc nulls first", " desc nulls last"]
+
+
+def compare_alphabetically(*texts):
+    a, b = ((re.sub("[\u0300-\u036f]", "", unicodedata.normalize("NFD", text.casefold())), text) for text in texts)
+    return (a > b) - (a < b)
 
 
 class FlooredAverage:
@@ -48,6 +54,7 @@ class Database:
             self.sqlite.create_function(name, 1, lambda time, text=text: time and text(self.local(time).date()))
         self.sqlite.create_function("utc", 1, self.utc)
         self.sqlite.create_aggregate("avg", 1, FlooredAverage)
+        self.sqlite.create_collation("alphabetical", compare_alphabetically)
 
     def local(self, time):
         return datetime.datetime.fromisoformat(time).astimezone(self.zone)
@@ -169,7 +176,8 @@ class Generator:
         items, grouping = self.grouped() if self.chance(55) else (self.some(self.scalar, 1, 3), "")
         items = [text for text, _ in self.with_currency(items)]
         # SQL leaves the order of ties open, so every item is a key.
-        keys = [self.pick(text, f"c{i}", str(i + 1)) + self.pick(*DIRECTIONS) for i, text in enumerate(items)]
+        keys = [self.pick(text, f"c{i}", str(i + 1)) for i, text in enumerate(items)]
+        keys = [f"{key}« collate alphabetical»{self.pick(*DIRECTIONS)}" for key in keys]
         self.random.shuffle(keys)
         return (
             f"select {self.pick('', '', 'distinct ')}{', '.join(f'{text} as c{i}' for i, text in enumerate(items))}"

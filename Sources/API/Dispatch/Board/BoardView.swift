@@ -70,6 +70,6 @@ struct BoardView: Sendable {
             let page = "\(DispatchDesk.List.helpers.path(organization))/\(user.id)"
             return DispatchRow(href: page, name: user.label, state: state, tone: tone)
         }
-        .sorted { $0.name < $1.name }
+        .sorted { $0.name.searchable < $1.name.searchable }
     }
 }

@@ -60,10 +60,12 @@ struct QueryCollector: Sendable {
     }
 
     /// Returns the rows in order, within the query's offset and limit.
-    func finish() throws(QueryLimitError) -> [QueryRow] {
+    func finish(_ textOrder: TextOrder) throws(QueryLimitError) -> [QueryRow] {
         let rows = try keptRows()
         let columns = try plan.order.map { key throws(QueryLimitError) in
-            try rows.map { row throws(QueryLimitError) in try evaluator.value(of: key.expression, in: row) }
+            try rows.map { row throws(QueryLimitError) in
+                textOrder.sortKey(for: try evaluator.value(of: key.expression, in: row))
+            }
         }
         let order = rows.indices.sorted { a, b in
             for (key, values) in zip(plan.order, columns) {

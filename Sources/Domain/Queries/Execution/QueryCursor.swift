@@ -1,4 +1,5 @@
 package import DomainCore
+internal import KVStore
 
 /// The point up to which a run has returned its rows. It is valid only with the same query, scope and snapshot.
 package struct QueryCursor: Record, Hashable {
@@ -6,10 +7,15 @@ package struct QueryCursor: Record, Hashable {
     package internal(set) var rows = 0
     /// Stays at the start for a query that groups or sorts, which must read the whole table again.
     var position = TablePosition()
+    /// A resumed run skips rows by their number, so it must sort like the node that began it.
+    var textOrder = TextOrder.codePoints
     package var unknownFields = UnknownFields()
 
     /// The start of a result.
     package init() {}
+
+    /// The start of a result that any node of a cluster at this level can resume.
+    init(at level: FeatureLevel) { textOrder = level >= .alphabeticalOrder ? .alphabetical : .codePoints }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         func count(_ number: UInt64) throws(RecordError) -> Int {
@@ -20,6 +26,7 @@ package struct QueryCursor: Record, Hashable {
         position.section = try count(reader.number(2))
         position.after = try reader.number(3)
         position.entries = try count(reader.number(4))
+        textOrder = try reader.flag(ifPresent: 5) == true ? .alphabetical : .codePoints
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -27,6 +34,7 @@ package struct QueryCursor: Record, Hashable {
         writer.number(2, UInt64(position.section))
         writer.number(3, position.after)
         writer.number(4, UInt64(position.entries))
+        writer.flag(5, textOrder == .alphabetical ? true : nil)
     }
 }
 

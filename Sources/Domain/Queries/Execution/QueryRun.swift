@@ -104,7 +104,7 @@ package struct QueryRun: Sendable {
 
     private mutating func collect(_ sources: [[QueryValue]]) throws(QueryLimitError) -> QueryBatch {
         for row in sources { try collector?.add(row) }
-        guard table.isAtEnd, let rows = try collector?.finish() else {
+        guard table.isAtEnd, let rows = try collector?.finish(cursor.textOrder) else {
             return batch([], percent: table.percent * Self.collectingPercent / 100, isLast: false)
         }
         guard rows.count <= limits.rows else { throw .tooManyRows }

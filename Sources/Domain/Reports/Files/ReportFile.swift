@@ -93,11 +93,17 @@ extension Report {
         }
     }
 
-    /// Only ASCII letters, digits and hyphens of the title, so that the name is safe in a header and on any system.
+    /// For example `donations-2027-03-01-to-2027-03-31-7209164718215168.csv`.
     package var fileName: String {
-        let words = content.title.lowercased().utf8.split { !(97...122).contains($0) && !(48...57).contains($0) }
-        let title = String(decoding: Array(words.joined(separator: "-".utf8)).prefix(60), as: UTF8.self)
-        return "\(title.isEmpty ? "report" : title)-\(id).\(format.name)"
+        let title = Self.slug(content.title)
+        let period = periodEnds == (nil, nil) ? "" : Self.slug(periodText) + "-"
+        return "\(title.isEmpty ? "report" : title)-\(period)\(id).\(format.name)"
+    }
+
+    /// Keeps only ASCII letters and digits, so that a file name is safe in a header and on any system.
+    private static func slug(_ text: String) -> String {
+        let words = text.lowercased().utf8.split { !(97...122).contains($0) && !(48...57).contains($0) }
+        return String(decoding: Array(words.joined(separator: "-".utf8)).prefix(60), as: UTF8.self)
     }
 
     /// Schedules the deletion of all parts. The report must never write another.

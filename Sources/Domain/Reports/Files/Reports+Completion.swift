@@ -42,7 +42,7 @@ extension Reports {
     ) async throws -> ([UserID], JobChanges) {
         let snapshot = try await services.database.snapshot()
         var facts = [
-            NoticeArgument("name", .text(report.content.title)),
+            NoticeArgument("name", .text(report.titleWithPeriod)),
             NoticeArgument("link", .text("\(notifier.settings.siteURL)/reports/\(report.id)")),
         ]
         var notice = Notices.reportReady

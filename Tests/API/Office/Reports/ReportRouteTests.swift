@@ -61,6 +61,19 @@ import Testing
         }
     }
 
+    @Test func aReportsNotificationAndFileNameItsPeriod() async throws {
+        try await TestServer().test { client async throws in
+            let ada = try await client.user("ada")
+            let period = #""from": "2025-05-01T00:00:00Z", "to": "2025-06-01T00:00:00Z""#
+            let body = #"{"report": "donations", "format": "csv", \#(period)}"#
+            let path = try #require(try await client.send(.post, "/v1/reports", as: ada, body: body).headers[.location])
+            try await client.runReportJobs()
+            let file = try await client.send(.get, path + "/file", as: ada)
+            #expect(file.headers[.contentDisposition]?.contains("-2025-05-01-to-2025-05-31-") == true)
+            expect(try await client.send(.get, "/v1/notifications", as: ada).text.contains("2025-05-01 – 2025-05-31"))
+        }
+    }
+
     @Test func definitionsHaveVersionsAndSchedulesRunTheLatest() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
