@@ -61,3 +61,12 @@ package struct MeetingFeedbackSummary: Sendable {
     /// The average rating in hundredths, rounded. Nil without feedback.
     package var averageHundredths: Int64? { count == 0 ? nil : (200 * ratingSum + count) / (2 * count) }
 }
+
+extension MeetingFeedbackSummary {
+    /// Adds the totals of a series' parts. The page is empty.
+    package init(totalOf parts: [MeetingFeedbackSummary]) {
+        count = parts.reduce(0) { $0 + $1.count }
+        ratingSum = parts.reduce(0) { $0 + $1.ratingSum }
+        page = Page(items: [], places: [], next: nil)
+    }
+}

@@ -19,10 +19,10 @@ package enum PageLanguage {
     private static let cookieLifetimeSeconds = 400 * 86_400
 
     /// The prefixes of the routes that have no translation: those for organizers, staff and admins, and the
-    /// capabilities other than giving, tickets, support and ordering a helper.
+    /// capabilities other than giving, tickets, support, invitations to meetings and ordering a helper.
     private static let englishPaths = [
         "/associate", "/console", "/dashboards", "/dispatch", "/events/{event}/door", "/files", "/me/calendar",
-        "/meetings", "/organiz", "/report", "/rsvps", "/support/call", "/support/cases/{case}/history", "/support/held",
+        "/meetings", "/organiz", "/report", "/support/call", "/support/cases/{case}/history", "/support/held",
     ]
 
     static func isTranslated(_ path: String) -> Bool {

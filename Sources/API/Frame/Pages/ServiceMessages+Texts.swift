@@ -22,6 +22,8 @@ extension ServiceMessages {
         "Event {1} is cancelled and accepts no donations.":
             trKey("A cause that you chose is cancelled and accepts no gifts."),
         "Event {1} no longer accepts donations.": trKey("A cause that you chose no longer accepts gifts."),
+        "No place is left.": trKey("The meeting is full."),
+        "This occurrence is cancelled.": trKey("This date is cancelled."),
         "The reservation is already paid.": trKey("These tickets are already paid for."),
         "The places are not held any more.": trKey("The tickets are no longer held."),
         "Not enough places are left.": trKey("Not enough tickets are left."),
@@ -111,6 +113,7 @@ extension ServiceMessages {
         trKey("The place has another guest by now. Look at it again."),
         trKey("Only the organizer can change the name on this ticket."),
         trKey("The organizer needs a name or answers for each ticket."),
+        trKey("Only attendees who have accepted can give feedback."),
         trKey("There is no such service."),
         trKey("The service is not offered at this place."),
         trKey("The bill was just lowered. Nothing was paid."),

@@ -3,7 +3,7 @@ internal import APIKit
 internal import APIPlatform
 internal import DomainMeetings
 
-/// Invites, lists and removes a meeting's attendees.
+/// Invites and removes a meeting's attendees, and lists them with their answers for one date.
 struct AttendeePages: MeetingPageGroup {
     let platform: Platform
 
@@ -29,42 +29,81 @@ struct AttendeePages: MeetingPageGroup {
         let tally: String
         let canInvite: Bool
         let lacksMail: Bool
+        let hasAttendees: Bool
+        let dates: [MeetingForm.Option]
+        let words: String
+        let answer: String?
+        let filters: [MenuLink]
         let rows: [Row]
         let more: String?
     }
 
+    private static let answerFilters: [(answer: MeetingAnswer?, text: String)] = [
+        (nil, "All"), (.accepted, "Coming"), (.maybe, "Maybe"), (.rejected, "Not coming"), (.invited, "No answer"),
+    ]
+
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
-        let visit = try await organizersVisit(call)
-        let (meeting, page) = try await meetings.attendees(
-            of: visit.meeting.id,
-            for: call.user(),
-            call.page(limit: 100)
-        )
-        let rows = zip(page.items, try await meetings.mailStatuses(of: page.items)).map { attendee, mail in
-            Row(
-                name: attendee.isErased ? "A former user" : attendee.name,
-                email: attendee.email == attendee.name ? nil : attendee.email,
-                label: MeetingLabel(attendee, in: meeting),
-                exceptions: Self.exceptions(of: attendee, visit),
-                remark: Self.remark(on: attendee, mail),
-                entry: meeting.status == .scheduled && !attendee.isErased
-                    ? "\(visit.base)/attendees/\(attendee.id)/answer" : nil,
-                removal: meeting.status == .archived && attendee.user != nil
-                    ? nil : "\(visit.base)/attendees/\(attendee.id)/remove"
-            )
+        let series = try await organizersVisit(call)
+        let date = call.query["date"].flatMap { LocalDateTime($0) }.flatMap { series.date($0, call) } ?? series.next
+        let words = String((call.query["q"] ?? "").trimmed.prefix(200))
+        var filter = AttendeeFilter()
+        filter.occurrence = date.slot
+        filter.words = words.isEmpty ? nil : words
+        filter.answer = MeetingAnswer.allCases.first { $0.name == call.query["answer"] }
+        func query(_ answer: MeetingAnswer?) -> String {
+            "date=\(date.slot)" + (answer.map { "&answer=" + $0.name } ?? "")
+                + (words.isEmpty ? "" : "&q=" + URLText.encoded(words))
         }
+        let page = try await meetings.attendees(
+            of: date.part.meeting.id,
+            for: call.user(),
+            matching: filter,
+            call.page(limit: 100)
+        ).page
         let view = View(
-            head: MeetingHead(visit, call),
-            tally: try await meetings.tally(of: visit.view).words,
-            canInvite: meeting.status == .scheduled,
+            head: MeetingHead(series, call),
+            tally: try await answers(on: date),
+            canInvite: series.current.meeting.status == .scheduled,
             lacksMail: !platform.notifications.hasMail,
-            rows: rows,
-            more: call.next(page)
+            hasAttendees: !page.items.isEmpty || filter.words != nil || filter.answer != nil || series.parts.count > 1,
+            dates: series.repeats ? Self.dates(around: date, in: series) : [],
+            words: words,
+            answer: filter.answer?.name,
+            filters: Self.answerFilters.map { answer, text in
+                MenuLink(
+                    address: "\(date.part.base)/attendees?\(query(answer))",
+                    text: text,
+                    isCurrent: answer == filter.answer
+                )
+            },
+            rows: zip(page.items, try await meetings.mailStatuses(of: page.items)).map { Self.row($0, $1, on: date) },
+            more: call.next(page).map { $0 + "&" + query(filter.answer) }
         )
-        return .page("meeting-attendees", view, title: "Attendees of " + meeting.name)
+        return .page("meeting-attendees", view, title: "Attendees of " + series.name)
     }
 
-    private static func remark(on attendee: MeetingAttendee, _ mail: MailStatus?) -> String? {
+    private static func dates(around date: MeetingDate, in series: SeriesVisit) -> [MeetingForm.Option] {
+        let start = date.occurrence.startsAt
+        let later = series.dates(from: start, limit: 13).filter {
+            $0.occurrence > date.occurrence && !$0.occurrence.isCancelled
+        }
+        return (series.dates(before: start, limit: 12) + [date] + later).map { $0.option(chosen: date.slot) }
+    }
+
+    private static func row(_ attendee: MeetingAttendee, _ mail: MailStatus?, on date: MeetingDate) -> Row {
+        let (meeting, path) = (date.part.meeting, "\(date.part.base)/attendees/\(attendee.id)")
+        return Row(
+            name: attendee.isErased ? "A former user" : attendee.name,
+            email: attendee.email == attendee.name ? nil : attendee.email,
+            label: MeetingLabel(attendee, for: date.slot, in: meeting),
+            exceptions: exceptions(of: attendee, besides: date),
+            remark: remark(on: attendee, mail, for: date),
+            entry: date.takesAnswers && !attendee.isErased ? "\(path)/answer?date=\(date.slot)" : nil,
+            removal: meeting.status == .archived && attendee.user != nil ? nil : path + "/remove"
+        )
+    }
+
+    private static func remark(on attendee: MeetingAttendee, _ mail: MailStatus?, for date: MeetingDate) -> String? {
         let fate: String? =
             switch mail?.fate {
             case .delayed: "The last email is delayed by a daily limit."
@@ -72,28 +111,20 @@ struct AttendeePages: MeetingPageGroup {
             case .optedOut: "They have turned off email about meetings."
             case .queued, .sent, .withdrawn, nil: nil
             }
-        let remarks = [attendee.isEntered ? "Entered by an organizer." : nil, fate].compactMap(\.self)
+        let remarks = [attendee.isEntered(for: date.slot) ? "Entered by an organizer." : nil, fate].compactMap(\.self)
         return remarks.isEmpty ? nil : remarks.joined(separator: " ")
     }
 
     /// Describes the next few answers for single dates that differ from the answer for the series.
-    private static func exceptions(of attendee: MeetingAttendee, _ visit: MeetingVisit) -> String? {
-        let today = TimeText.parts(visit.view.now, in: visit.meeting.timeZone)
-        var texts: [String] = []
-        for own in attendee.occurrenceAnswers where own.answer != attendee.answer && texts.count < 5 {
-            guard let found = visit.timetable.occurrence(at: visit.meeting.slot(onDateOf: own.occurrence)),
-                found.endsAt > visit.view.now
-            else {
-                continue
-            }
-            let day = TimeText.parts(found.startsAt, in: visit.meeting.timeZone).day(now: today)
-            texts.append("\(day): \(MeetingLabel(attendee, for: own.occurrence, in: visit.meeting).text.lowercased())")
+    private static func exceptions(of attendee: MeetingAttendee, besides shown: MeetingDate) -> String? {
+        let texts = shown.part.exceptions(of: attendee).filter { $0.slot != shown.slot }.prefix(5).map { date in
+            "\(date.day): \(MeetingLabel(attendee, for: date.slot, in: date.part.meeting).text.lowercased())"
         }
         return texts.isEmpty ? nil : texts.joined(separator: "; ")
     }
 
     @Sendable private func invite(_ call: PageCall) async throws -> PageReply {
-        let id: MeetingID = try call.id("meeting")
+        let id = try await organizersVisit(call).current.meeting.id
         let text = call.form.text("people") ?? ""
         let list = InviteeList(text)
         if let entry = list.ambiguous.first {
@@ -111,7 +142,14 @@ struct AttendeePages: MeetingPageGroup {
         let key = try call.key(for: .inviteAttendees.with(id), choosing: .string(text))
         do {
             _ = try await call.runIdempotent {
-                try await meetings.invite(invitees, to: id, by: call.user(), once: key, answer: MeetingSchemas.invited)
+                try await meetings.invite(
+                    invitees,
+                    to: id,
+                    by: call.user(),
+                    scope: .series,
+                    once: key,
+                    answer: MeetingSchemas.invited
+                )
             }
         } catch let error as DomainError where !error.faults.isEmpty {
             throw Self.rejection(error.faults.prefix(5).map { Self.sentence($0, invitees) }, call)
@@ -139,7 +177,9 @@ struct AttendeePages: MeetingPageGroup {
 
     @Sendable private func remove(_ call: PageCall) async throws -> PageReply {
         let id: MeetingID = try call.id("meeting")
-        try await call.repeating { try await meetings.remove(call.id("attendee"), from: id, by: call.user()) }
+        try await call.repeating {
+            try await meetings.remove(call.id("attendee"), from: id, by: call.user(), scope: .series)
+        }
         return .redirect("/meetings/\(id)/attendees?done=removed")
     }
 }

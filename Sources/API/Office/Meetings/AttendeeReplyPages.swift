@@ -27,14 +27,15 @@ struct AttendeeReplyPages: MeetingPageGroup {
     }
 
     @Sendable private func showMessages(_ call: PageCall) async throws -> PageReply {
-        let visit = try await organizersVisit(call)
-        let page = try await meetings.messages(of: visit.meeting.id, for: call.user(), call.page(limit: 25))
-        let rows = page.items.map { message, author in
-            let when = TimeText.span(message.createdAt, nil, in: visit.meeting.timeZone, now: visit.view.now)
-            return Row(name: author.name, when: when, sender: message.sender, text: message.text)
+        let series = try await organizersVisit(call)
+        let page = try await series.page(call.page(limit: 25)) { part, request in
+            try await meetings.messages(of: part.meeting.id, for: call.user(), request).map { message, author in
+                let when = TimeText.span(message.createdAt, nil, in: part.meeting.timeZone, now: series.now)
+                return Row(name: author.name, when: when, sender: message.sender, text: message.text)
+            }
         }
-        let view = Messages(head: MeetingHead(visit, call), rows: rows, more: call.next(page))
-        return .page("meeting-messages", view, title: "Messages about " + visit.meeting.name)
+        let view = Messages(head: MeetingHead(series, call), rows: page.items, more: call.next(page))
+        return .page("meeting-messages", view, title: "Messages about " + series.name)
     }
 
     private struct Entry: Sendable {
@@ -44,24 +45,28 @@ struct AttendeeReplyPages: MeetingPageGroup {
     }
 
     @Sendable private func showEntry(_ call: PageCall) async throws -> PageReply {
-        let visit = try await organizersVisit(call)
-        let attendee = try await meetings.attendee(call.id("attendee"), of: visit.view)
-        let coming = visit.meeting.recurrence == nil ? [] : visit.timetable.occurrences(from: visit.view.now, limit: 25)
+        let series = try await organizersVisit(call)
+        let part = series.part(of: call)
+        let attendee = try await meetings.attendee(call.id("attendee"), of: part.view)
+        let chosen = (call.form.text("date") ?? call.query["date"]).flatMap { LocalDateTime($0) }
+        // The attendee's id is valid only in this part. The list of attendees leads to the others.
+        var coming = part.timetable.occurrences(from: series.now, limit: 25)
+        if let found = chosen.flatMap(part.timetable.occurrence(at:)), !coming.contains(found) { coming.append(found) }
         let dates = coming.filter { !$0.isCancelled }.map {
-            let value = $0.occurrence.description
-            return MeetingForm.Option(value: value, text: visit.when($0), isChosen: value == call.form.text("date"))
+            MeetingDate(part: part, occurrence: $0).option(chosen: chosen)
         }
-        let view = Entry(head: MeetingHead(visit, call), attendee: attendee.name, dates: dates)
-        return .page("meeting-entry", view, title: "Enter an answer: " + visit.meeting.name)
+        let view = Entry(head: MeetingHead(series, call), attendee: attendee.name, dates: series.repeats ? dates : [])
+        return .page("meeting-entry", view, title: "Enter an answer: " + series.name)
     }
 
     @Sendable private func enter(_ call: PageCall) async throws -> PageReply {
-        let visit = try await organizersVisit(call)
+        let part = try await organizersVisit(call).part(of: call)
         let reply = try AnswerForm.reply(call, for: call.form.text("date").flatMap { LocalDateTime($0) })
+        let (attendee, user): (AttendeeID, UserID) = (try call.id("attendee"), try call.user())
         _ = try await RetryPolicy().run(
-            { try await meetings.enter(reply, for: call.id("attendee"), of: visit.meeting.id, by: call.user()) },
+            { try await meetings.enter(reply, for: attendee, of: part.meeting.id, by: user, scope: .series) },
             settledBy: \.isAboutState
         )
-        return .redirect(visit.base + "/attendees?done=saved")
+        return .redirect(part.base + "/attendees?done=saved" + (reply.occurrence.map { "&date=\($0)" } ?? ""))
     }
 }

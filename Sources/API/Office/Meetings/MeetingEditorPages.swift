@@ -13,8 +13,6 @@ struct MeetingEditorPages: MeetingPageGroup {
             PageRoute("/meetings/new", for: .users, keeping: ["owner"], show: showNew, send: create)
                 .acceptingFiles(platform.attachments),
             PageRoute("/meetings/{meeting}/edit", for: .users, show: showDetails, send: changeDetails),
-            PageRoute("/meetings/{meeting}/notes", for: .users, show: showNotes, send: changeNotes)
-                .acceptingFiles(platform.attachments),
             PageRoute(
                 "/meetings/{meeting}/dates/{occurrence}/following",
                 for: .users,
@@ -30,7 +28,6 @@ struct MeetingEditorPages: MeetingPageGroup {
     private struct Editor: Sendable {
         /// Nil for a new meeting.
         let head: MeetingHead?
-        let version: String?
         let owners: [MeetingForm.Option]
         let picker: RecurrencePicker
         let reminders: [MeetingForm.Option]
@@ -47,9 +44,8 @@ struct MeetingEditorPages: MeetingPageGroup {
         form.suggest("1440", for: "reminder")
         let view = Editor(
             head: nil,
-            version: nil,
             owners: try await owners(of: call.actor(), chosen: form.text("owner")),
-            picker: RecurrencePicker(form),
+            picker: RecurrencePicker(form, isForCalendars: true),
             reminders: MeetingForm.reminders(in: form),
             hasBegun: false
         )
@@ -110,110 +106,100 @@ struct MeetingEditorPages: MeetingPageGroup {
 
     // MARK: Editing
 
-    @Sendable private func showDetails(_ call: PageCall) async throws -> PageReply {
-        let visit = try await organizersVisit(call)
-        var form = call.form
-        if call.request.isRead { MeetingForm.suggest(visit.meeting.details, in: &form) }
+    /// - Parameter first: The first date that the change applies to, if not to all.
+    private func editor(of series: SeriesVisit, from first: MeetingDate?, _ call: PageCall) -> PageReply {
+        let stored = first.map { $0.part.meeting.details(from: $0.slot) } ?? series.current.meeting.details
+        let form = call.form.editing { MeetingForm.suggest(stored, in: &$0) }
         let view = Editor(
-            head: MeetingHead(visit, call),
-            version: visit.version,
+            head: MeetingHead(series, call),
             owners: [],
-            picker: RecurrencePicker(form),
+            picker: RecurrencePicker(form, isForCalendars: true),
             reminders: MeetingForm.reminders(in: form),
-            hasBegun: visit.timetable.hasBegun(at: visit.view.now)
+            hasBegun: first == nil && series.current.timetable.hasBegun(at: series.now),
+            following: first?.slot.date.inWords
         )
-        return .page("meeting-editor", view, title: "Edit " + visit.meeting.name, form: form)
+        let title = first == nil ? "Edit " : "Change the upcoming dates of "
+        return .page("meeting-editor", view, title: title + series.name, form: form)
+    }
+
+    /// Returns the stored details with the user's changes.
+    private func edited(_ stored: MeetingDetails, _ call: PageCall) throws -> MeetingDetails {
+        let entered = try call.merging { MeetingForm.suggest(stored, in: &$0) }.read(MeetingForm.read)
+        return MeetingForm.merge(entered, into: stored, for: call.visitor)
+    }
+
+    @Sendable private func showDetails(_ call: PageCall) async throws -> PageReply {
+        editor(of: try await organizersVisit(call), from: nil, call)
     }
 
     @Sendable private func changeDetails(_ call: PageCall) async throws -> PageReply {
-        let visit = try await organizersVisit(call)
-        let entered = try call.read(MeetingForm.read)
-        return try await save(visit, call) { $0 = MeetingForm.merge(entered, into: $0, for: call.visitor) }
+        try await call.savingChanges {
+            let part = try await organizersVisit(call).current
+            let details = try edited(part.meeting.details, call)
+            _ = try await meetings.change(part.meeting.id, seen: part.view.version, by: call.user(), scope: .series) {
+                $0 = details
+            }
+            return .redirect(part.base + "?done=saved")
+        }
     }
 
     @Sendable private func showFollowing(_ call: PageCall) async throws -> PageReply {
-        let visit = try await organizersVisit(call)
-        guard let first = try visit.timetable.occurrence(at: call.meetingOccurrence()) else { throw Problem.notFound() }
-        var form = call.form
-        if call.request.isRead { MeetingForm.suggest(visit.meeting.details(from: first.occurrence), in: &form) }
-        let view = Editor(
-            head: MeetingHead(visit, call),
-            version: visit.version,
-            owners: [],
-            picker: RecurrencePicker(form),
-            reminders: MeetingForm.reminders(in: form),
-            hasBegun: false,
-            following: first.occurrence.date.inWords
-        )
-        return .page("meeting-editor", view, title: "Change the upcoming dates of " + visit.meeting.name, form: form)
+        let series = try await organizersVisit(call)
+        return editor(of: series, from: try series.date(of: call), call)
     }
 
     @Sendable private func changeFollowing(_ call: PageCall) async throws -> PageReply {
-        let (id, local) = (try await organizersVisit(call).meeting.id, try call.meetingOccurrence())
-        let (version, user) = (try call.meetingVersion(), try call.user())
-        do {
-            if call.form.text("step") == "cancel" {
-                _ = try await meetings.cancel(from: local, of: id, seen: version, by: user)
-                return .redirect("/meetings/\(id)?done=saved")
+        if call.form.text("step") == "cancel" { return try await cancelFollowing(call) }
+        return try await call.savingChanges {
+            let series = try await organizersVisit(call)
+            guard let first = series.date(try call.meetingOccurrence(), call), first.isInRule else {
+                return try confirmMove(of: series, call)
             }
-            let entered = try call.read(MeetingForm.read)
-            let later = try await meetings.change(from: local, of: id, seen: version, by: user) {
-                $0 = MeetingForm.merge(entered, into: $0, for: call.visitor)
+            let (view, user) = (first.part.view, try call.user())
+            let details = try edited(view.meeting.details(from: first.slot), call)
+            let later = try await meetings.change(
+                from: first.slot,
+                of: view.meeting.id,
+                seen: view.version,
+                by: user,
+                scope: .series
+            ) {
+                $0 = details
             }
-            return .redirect("/meetings/\(later.meeting.id)?done=saved")
-        } catch let error as DomainError where error.kind == .stale {
-            // After a double click, the date has already left this series.
-            let current = try await visit(call)
-            guard current.timetable.occurrence(at: local) == nil else { throw call.meetingChangedMeanwhile }
-            return .redirect("/meetings/\(current.meeting.next ?? id)")
+            return Self.saved(later.meeting)
         }
     }
 
-    private struct Notes: Sendable {
-        let head: MeetingHead
-        let version: String
-        let isSeries: Bool
+    /// After a double click, the date has already moved to another day, where a part is as the form wants it.
+    private func confirmMove(of series: SeriesVisit, _ call: PageCall) throws -> PageReply {
+        let start = try call.read { $0.meetingStart() }
+        guard let later = series.parts.map(\.meeting).first(where: { $0.start == start }),
+            try edited(later.details, call) == later.details
+        else { throw Problem.notFound() }
+        return Self.saved(later)
     }
 
-    @Sendable private func showNotes(_ call: PageCall) async throws -> PageReply {
-        let visit = try await organizersVisit(call)
-        var form = call.form
-        form.suggest(visit.meeting.agenda, for: "agenda")
-        form.suggest(visit.meeting.minutes, for: "minutes")
-        if call.request.isRead { form.keep(try await platform.attachments.files(visit.meeting.attachments)) }
-        let view = Notes(
-            head: MeetingHead(visit, call),
-            version: visit.version,
-            isSeries: visit.meeting.recurrence != nil
-        )
-        return .page("meeting-notes", view, title: "Notes and files: " + visit.meeting.name, form: form)
+    private static func saved(_ part: Meeting) -> PageReply {
+        .redirect("/meetings/\(part.id)/dates/\(part.start)?done=saved")
     }
 
-    @Sendable private func changeNotes(_ call: PageCall) async throws -> PageReply {
-        let visit = try await organizersVisit(call)
-        let (agenda, minutes) = try call.read {
-            ($0.meetingNotes("agenda", "Agenda"), $0.meetingNotes("minutes", "Minutes"))
+    private func cancelFollowing(_ call: PageCall) async throws -> PageReply {
+        try await call.savingChanges {
+            let series = try await organizersVisit(call)
+            let dates = series.current.base + "/dates"
+            guard let first = series.date(try call.meetingOccurrence(), call), first.isInRule,
+                !first.part.meeting.wasCancelled
+            else { return .redirect(dates + "?missing=1") }
+            let view = first.part.view
+            _ = try await meetings.cancel(
+                from: first.slot,
+                of: view.meeting.id,
+                seen: view.version,
+                by: call.user(),
+                scope: .series
+            )
+            return .redirect(dates + "?done=saved")
         }
-        return try await save(visit, call) { details in
-            (details.agenda, details.minutes, details.attachments) = (agenda, minutes, call.form.attachmentIDs)
-        }
-    }
-
-    private func save(
-        _ visit: MeetingVisit,
-        _ call: PageCall,
-        _ edit: (inout MeetingDetails) -> Void
-    ) async throws -> PageReply {
-        do {
-            _ = try await meetings.change(visit.meeting.id, seen: call.meetingVersion(), by: call.user(), edit)
-        } catch let error as DomainError where error.kind == .stale {
-            // After a double click, the meeting already is as the form wants it.
-            let current = try await self.visit(call).meeting.details
-            var wanted = current
-            edit(&wanted)
-            guard wanted == current else { throw call.meetingChangedMeanwhile }
-        }
-        return .redirect(visit.base + "?done=saved")
     }
 
     // MARK: Cancelling and archiving
@@ -227,14 +213,14 @@ struct MeetingEditorPages: MeetingPageGroup {
 
     private func step(_ step: Meeting.Step, _ name: String, _ endpoint: Endpoint) -> PageRoute {
         PageRoute("/meetings/{meeting}/" + name, for: .users) { call in
-            let visit = try await organizersVisit(call)
+            let series = try await organizersVisit(call)
             let view = Confirmation(
-                name: visit.meeting.name,
-                base: visit.base,
+                name: series.name,
+                base: series.current.base,
                 isCancelling: step == .cancel,
-                isSeries: visit.meeting.recurrence != nil
+                isSeries: series.repeats
             )
-            return .page("meeting-end", view, title: "\(CountText.capital(name)) \(visit.meeting.name)")
+            return .page("meeting-end", view, title: "\(CountText.capital(name)) \(series.name)")
         } send: { call in
             let id: MeetingID = try call.id("meeting")
             let reason = try call.read { $0.meetingCancelReason() }
@@ -245,6 +231,7 @@ struct MeetingEditorPages: MeetingPageGroup {
                     of: id,
                     reason: reason,
                     by: call.user(),
+                    scope: .series,
                     once: key,
                     answer: MeetingSchemas.changed
                 )

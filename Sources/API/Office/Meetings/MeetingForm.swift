@@ -29,11 +29,10 @@ enum MeetingForm {
         return details
     }
 
-    /// Fills in the fields. Call it only for a GET request.
+    /// Fills in the stored values.
     static func suggest(_ details: MeetingDetails, in form: inout Form) {
         form.suggest(details.name, for: "name")
-        form.suggest(details.start.description, for: "start")
-        form.suggest("\(details.durationMinutes)", for: "duration")
+        form.suggestMeetingTime(details.start, minutes: details.durationMinutes)
         form.suggest(details.timeZone, for: "timeZone")
         let zone = NamedTimeZone(storedOrUTC: details.timeZone)
         RecurrencePicker.suggest(details.recurrence, start: details.start, zone: zone, in: &form)
@@ -50,8 +49,14 @@ enum MeetingForm {
         // The picker cannot express every rule exactly. If it was not touched, the rule stays as it is.
         var untouched = Form(for: visitor)
         suggest(old, in: &untouched)
-        if new.start == old.start, new.timeZone == old.timeZone, read(&untouched).recurrence == new.recurrence {
+        let shown = read(&untouched).recurrence
+        guard new.timeZone == old.timeZone else { return new }
+        if new.start == old.start, shown == new.recurrence {
             new.recurrence = old.recurrence
+        } else if shown?.end == new.recurrence?.end, case .until(let end)? = old.recurrence?.end {
+            // An untouched end stays too, if it means the same last day at the old and the new time.
+            let minute = NamedTimeZone(storedOrUTC: old.timeZone).localTime(at: end).minuteOfDay
+            if minute >= max(old.start.minuteOfDay, new.start.minuteOfDay) { new.recurrence?.end = .until(end) }
         }
         return new
     }
@@ -76,6 +81,13 @@ enum MeetingForm {
 
 /// Fields that the editors of a meeting and of an occurrence share.
 extension Form {
+    mutating func suggestMeetingTime(_ start: LocalDateTime, minutes: Int) {
+        suggest(start.description, for: "start")
+        suggest("\(minutes)", for: "duration")
+        describe("start", label: "Begins", text: start.description.replacing("T", with: " "))
+        describe("duration", label: "Length in minutes")
+    }
+
     mutating func meetingStart() -> LocalDateTime? {
         let start = text("start").flatMap { LocalDateTime($0) }
         if start == nil { refuse("start", "Begins", "Please use the format 2027-06-12 19:00.") }

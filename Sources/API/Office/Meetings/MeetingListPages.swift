@@ -45,8 +45,8 @@ struct MeetingListPages: MeetingPageGroup {
             address: visit.base,
             name: meeting.name,
             when: "\(visit.when(next)), \(visit.zone)",
-            repeats: meeting.recurrence == nil ? nil : visit.timetable.series.summary,
-            label: MeetingLabel(meeting) ?? visit.view.attendee.map { MeetingLabel($0, in: meeting) }
+            repeats: visit.rhythm,
+            label: MeetingLabel(meeting) ?? MeetingDate(part: visit, occurrence: next).answer
         )
         return (next.startsAt, row)
     }
@@ -55,12 +55,13 @@ struct MeetingListPages: MeetingPageGroup {
         let words = String((call.query["q"] ?? "").trimmed.prefix(200))
         let shelf = call.query["show"].flatMap(Shelf.init) ?? (words.isEmpty ? .coming : .all)
         var filter = MeetingFilter()
+        filter.joinsParts = true
         filter.statuses = shelf.statuses
         filter.organization = call.query["organization"].flatMap { OrganizationID($0) }
         if let id = filter.organization { try await PageScope.enter(id, call, platform) }
         filter.words = words.isEmpty ? nil : words
         func list(_ page: PageRequest) async throws -> Page<(start: Instant, row: Row)> {
-            try await meetings.list(filter, for: call.user(), page).map { Self.entry(MeetingVisit($0, call)) }
+            try await meetings.list(filter, for: call.user(), page).map { Self.entry(MeetingVisit($0)) }
         }
         let page =
             if shelf == .coming {

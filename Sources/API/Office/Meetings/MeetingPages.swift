@@ -4,186 +4,191 @@ internal import APIPlatform
 internal import DomainMeetings
 internal import KVStore
 
-/// The main page of a meeting, on which attendees answer. Opening it changes nothing, because mail scanners open links.
+/// The page of a date, on which attendees answer. A meeting's overview is the page of its next date.
+///
+/// Opening it changes nothing, because mail scanners open links.
 struct MeetingPages: MeetingPageGroup {
     let platform: Platform
 
-    var routes: [PageRoute] { shared("", show: show, send: answer) }
+    var routes: [PageRoute] {
+        shared("", show: showNext, send: answer) + shared("/dates/{occurrence}", show: showDate, send: answer)
+    }
 
     private struct View: Sendable {
         let head: MeetingHead
-        let facts: OccurrenceFacts
+        let actions: DateActions
+        let facts: DateFacts
         let organizer: String?
         let repeats: String?
-        /// The page of the occurrence that `facts` describes, in a series.
-        let next: String?
-        let parts: [MenuLink]
+        let previous: MenuLink?
         let places: String?
         let rsvp: AnswerForm?
-        let canRate: Bool
-        let tally: String?
+        /// The visitor's answer, once it is too late to change it.
+        let answered: MeetingLabel?
+        let tally: MenuLink?
         let agenda: String?
         let minutes: String?
         let files: [FileLink]
-        let canCancel: Bool
-        let canArchive: Bool
+        let common: CommonNotes
     }
 
-    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
-        let visit = try await visit(call)
-        let (meeting, current) = (visit.meeting, visit.timetable.current(at: visit.view.now))
-        let tally = visit.isOrganizer || meeting.capacity != nil ? try await meetings.tally(of: visit.view) : nil
-        let isSeries = meeting.recurrence != nil
-        let left = meeting.status == .scheduled ? meeting.capacity.map { Int64($0) - (tally?.accepted ?? 0) } : nil
-        let files = try await platform.attachments.files(meeting.attachments).map { file in
-            call.part("token").isEmpty ? FileLink(file) : FileLink(file, below: visit.base)
+    /// The minutes and files that belong to a series, and not to one of its dates.
+    private struct CommonNotes: Sendable {
+        var texts: [String] = []
+        var files: [FileLink] = []
+    }
+
+    @Sendable private func showNext(_ call: PageCall) async throws -> PageReply {
+        let series = try await visit(call)
+        return try await show(series.next, of: series, call)
+    }
+
+    @Sendable private func showDate(_ call: PageCall) async throws -> PageReply {
+        let series = try await visit(call)
+        let date = series.date(try call.meetingOccurrence(), call)
+        if date == nil, series.repeats, call.request.isRead {
+            return .redirect(series.current.base + "/dates?missing=1")
         }
+        return try await show(date ?? series.next, of: series, call)
+    }
+
+    private func show(_ date: MeetingDate, of series: SeriesVisit, _ call: PageCall) async throws -> PageReply {
+        let (part, meeting) = (date.part, date.part.meeting)
+        let notes = try await meetings.occurrence(date.slot, as: part.caller(call)).occurrence
+        let isPlanned = !date.occurrence.isCancelled
+        let previous = series.dates(before: date.occurrence.startsAt, limit: 1).first
+        let attendees = part.base + "/attendees" + (series.repeats ? "?date=\(date.slot)" : "")
         let view = View(
-            head: MeetingHead(visit, call),
-            facts: OccurrenceFacts(current, visit, label: isSeries && meeting.status == .scheduled ? "Next" : "When"),
+            head: MeetingHead(series, call),
+            actions: DateActions(date, in: series, meetings),
+            facts: DateFacts(date, in: series),
             organizer: try await platform.services.database.snapshot().displayName(of: meeting.organization),
-            repeats: isSeries ? visit.timetable.series.summary : nil,
-            next: isSeries ? visit.address(of: current) : nil,
-            parts: try await otherParts(of: visit, call),
-            places: left.map { CountText.capital(CountText.of(max(0, $0), "place")) + " left" },
-            rsvp: AnswerForm(visit, for: nil),
-            canRate: !meetings.occurrencesOpenForFeedback(visit.view).isEmpty,
-            tally: visit.isOrganizer ? tally?.words : nil,
-            agenda: meeting.agenda,
-            minutes: meeting.minutes,
-            files: files,
-            canCancel: visit.isOrganizer && meeting.status == .scheduled,
-            canArchive: visit.isOrganizer && (meeting.status == .ended || meeting.status == .cancelled)
+            repeats: part.rhythm,
+            previous: previous.map { MenuLink(address: $0.address, text: $0.when) },
+            places: try await placesLeft(in: part),
+            rsvp: AnswerForm(date, in: series, call),
+            answered: isPlanned && date.isOver ? date.answer : nil,
+            tally: part.isOrganizer && isPlanned
+                ? MenuLink(address: attendees, text: try await answers(on: date)) : nil,
+            agenda: notes.agenda,
+            minutes: notes.minutes,
+            files: try await links(to: notes.attachments, of: part),
+            common: try await commonNotes(of: series)
         )
-        return .page("meeting", view, title: meeting.name)
+        return .page("meeting", view, title: series.repeats ? "\(series.name), \(date.when)" : series.name)
     }
 
-    /// Returns links to the earlier and the later part of a series, if the visitor can read them.
-    private func otherParts(of visit: MeetingVisit, _ call: PageCall) async throws -> [MenuLink] {
-        let parts = [
-            (visit.meeting.previous, "Earlier dates and files"), (visit.meeting.next, "This series continues"),
-        ]
-        var items: [MenuLink] = []
-        for case (let id?, let text) in parts {
-            let token = call.part("token").isEmpty ? nil : meetings.token(for: id, visit.view)
-            do {
-                _ = try await meetings.view(as: token.map(MeetingCaller.token) ?? .user(call.user(), of: id))
-            } catch let error as DomainError where error == .notFound {
-                continue
-            }
-            items.append(
-                .init(address: token.map { "/rsvps/" + $0 } ?? "/meetings/\(id)", text: text, isCurrent: false)
-            )
-        }
-        return items
+    private func placesLeft(in part: MeetingVisit) async throws -> String? {
+        guard part.meeting.status == .scheduled, let capacity = part.meeting.capacity else { return nil }
+        let left = try await Int64(capacity) - meetings.tally(of: part.view).accepted
+        return left > 0 ? tr(left, "Room for one more", "Room for {n} more") : tr("The meeting is full.")
     }
+
+    private func commonNotes(of series: SeriesVisit) async throws -> CommonNotes {
+        var notes = CommonNotes()
+        for part in series.parts where part.meeting.recurrence != nil {
+            if let minutes = part.meeting.minutes { notes.texts.append(minutes) }
+            notes.files += try await links(to: part.meeting.attachments, of: part)
+        }
+        return notes
+    }
+
+    private func links(to files: [AttachmentID], of part: MeetingVisit) async throws -> [FileLink] {
+        try await platform.attachments.files(files).map { FileLink($0, below: part.token == nil ? "" : part.base) }
+    }
+
+    // MARK: Answering
 
     @Sendable private func answer(_ call: PageCall) async throws -> PageReply {
-        let visit = try await AnswerForm.send(call, for: nil, to: meetings)
-        return .redirect(visit.base + "?done=answered")
+        let series = try await visit(call)
+        let inPath = call.part("occurrence").isEmpty ? nil : try call.meetingOccurrence()
+        guard let slot = call.form.text("date").flatMap({ LocalDateTime($0) }) ?? inPath else {
+            try await AnswerForm.send(call, for: nil, as: call.meetingCaller(), to: meetings)
+            return .redirect(series.current.base + "?done=answered")
+        }
+        guard let date = series.date(slot, call) else {
+            let notice = tr("The meeting has a new time. Look at it, and answer again.")
+            throw FormRejection(form: call.form.withNotice(notice), status: 409)
+        }
+        try await AnswerForm.send(call, for: date.slot, as: date.part.caller(call), to: meetings)
+        return .redirect(date.address + (call.form.text("dates") == "all" ? "?done=answeredAll" : "?done=answered"))
     }
 }
 
-/// Serves a meeting's files to the holder of an invitation's link.
-struct InvitationFilePages: PageGroup {
-    private let platform: Platform
-    private let budget: MemoryBudget
-
-    init?(_ services: PageServices) {
-        guard let platform = services.platform else { return nil }
-        self.platform = platform
-        budget = services.bodies.budget
-    }
-
-    var routes: [PageRoute] {
-        [
-            PageRoute("/rsvps/{token}/files/{attachment}") { call in
-                let owner = AttachmentOwner(
-                    .meeting,
-                    try await platform.meetings.view(as: call.meetingCaller()).meeting.id
-                )
-                let download = try await platform.attachments.open(call.id("attachment"), of: owner)
-                return .other(try download.response(to: call.request, in: budget))
-            }
-        ]
-    }
-}
-
-/// The time and place of an occurrence, for the partial `meeting-facts`.
-struct OccurrenceFacts: Sendable {
+/// The time and place of a date, for the partial `meeting-facts`.
+private struct DateFacts: Sendable {
     let label: String
     let when: String
     let zone: String
+    /// With ``endsAt`` and ``zoneName``, lets `page.js` add the time in the browser's zone.
+    let startsAt: String
+    let endsAt: String
+    let zoneName: String
+    let movedFrom: String?
     let location: String?
     let link: String?
+    /// False for a single meeting, whose heading says so.
+    let isCancelled: Bool
     let cancelReason: String?
 
-    init(_ occurrence: MeetingOccurrence, _ visit: MeetingVisit, label: String = "When") {
-        self.label = label
-        (when, zone) = (visit.when(occurrence), visit.zone)
+    init(_ date: MeetingDate, in series: SeriesVisit) {
+        let occurrence = date.occurrence
+        label =
+            series.repeats && date.takesAnswers && occurrence == series.next.occurrence ? tr("Next date") : tr("When")
+        (when, zone, movedFrom) = (date.when, date.part.zone, date.movedFrom)
+        (startsAt, endsAt) = (occurrence.startsAt.description, occurrence.endsAt.description)
+        zoneName = date.part.meeting.timeZone
         (location, link) = (occurrence.location, occurrence.link)
-        cancelReason = occurrence.cancelReason
+        (isCancelled, cancelReason) = (series.repeats && occurrence.isCancelled, occurrence.cancelReason)
     }
 }
 
-/// The buttons with which an attendee answers, for the partial `meeting-answer`.
-struct AnswerForm: Sendable {
-    let question: String
-    let attendee: String
-    let label: MeetingLabel
-    let isOutdated: Bool
-    let sequence: String
-    /// Set if answers for single occurrences override this one.
-    let exceptions: String?
+/// The button and the menu in the heading of a date's page.
+private struct DateActions: Sendable {
+    let primary: MenuLink?
+    let others: [MenuLink]
 
-    /// Nil if the visitor is not invited, or it is too late to answer.
-    init?(_ visit: MeetingVisit, for occurrence: MeetingOccurrence?) {
-        let meeting = visit.meeting
-        guard let found = visit.view.attendee, meeting.status == .scheduled else { return nil }
-        if let occurrence, occurrence.isCancelled || occurrence.endsAt <= visit.view.now { return nil }
-        question = occurrence == nil ? "Are you coming?" : "Are you coming on this date?"
-        attendee = found.name
-        label = MeetingLabel(found, for: occurrence?.occurrence, in: meeting)
-        isOutdated = found.isOutdated(for: occurrence?.occurrence, in: meeting)
-        sequence = "\(meeting.sequence)"
-        let count = found.occurrenceAnswers.count { own in
-            own.answer != found.answer
-                && visit.timetable.occurrence(at: meeting.slot(onDateOf: own.occurrence)).map {
-                    $0.endsAt > visit.view.now
-                } == true
-        }
-        exceptions = occurrence == nil && count > 0 ? CountText.of(Int64(count), "date") : nil
-    }
-
-    static func reply(_ call: PageCall, for occurrence: LocalDateTime?) throws -> MeetingReply {
-        let pressed = call.form.text("answer")
-        guard let answer = MeetingAnswer.allCases.first(where: { $0.name == pressed && $0 != .invited }) else {
-            throw FormRejection(form: call.form.withNotice("Please press one of the three buttons"))
-        }
-        let sequence = call.form.text("sequence").flatMap { UInt64($0) }
-        return MeetingReply(answer: answer, occurrence: occurrence, sequence: sequence)
-    }
-
-    /// Records the answer of the button that was pressed.
-    static func send(
-        _ call: PageCall,
-        for occurrence: LocalDateTime?,
-        to meetings: Meetings
-    ) async throws -> MeetingVisit {
-        var reply = try reply(call, for: occurrence)
-        reply.note = try call.read { $0.optional("note", "Note", PastedTextRule(MeetingLimits.commentCharacters)) }
-        let view = try await RetryPolicy().run(
-            { [reply] in try await meetings.answer(reply, as: call.meetingCaller()) },
-            settledBy: \.isAboutState
+    init(_ date: MeetingDate, in series: SeriesVisit, _ meetings: Meetings) {
+        let first = [Self.editor(of: date, in: series), Self.feedback(near: date, in: series, meetings)].compactMap(
+            \.self
         )
-        return MeetingVisit(view, call)
+        primary = first.first
+        others = Array(first.dropFirst()) + Self.calendarFiles(of: series) + Self.steps(from: date, in: series)
     }
-}
 
-extension MeetingTally {
-    /// For example `3 coming, 1 maybe, 0 not coming, 2 without an answer`.
-    var words: String {
-        if total == 0 { return "Nobody is invited yet" }
-        return "\(accepted) coming, \(maybe) maybe, \(rejected) not coming, \(invited) without an answer"
+    private static func editor(of date: MeetingDate, in series: SeriesVisit) -> MenuLink? {
+        guard date.part.isOrganizer, date.part.meeting.status != .archived else { return nil }
+        let address = series.repeats ? date.address + "/edit" : date.part.base + "/notes"
+        if date.hasBegun, !date.occurrence.isCancelled { return MenuLink(address: address, text: "Write minutes") }
+        return series.repeats ? MenuLink(address: address, text: "Change this date") : nil
+    }
+
+    private static func feedback(near date: MeetingDate, in series: SeriesVisit, _ meetings: Meetings) -> MenuLink? {
+        if series.datesOpenForFeedback(meetings).isEmpty { return nil }
+        return MenuLink(address: "\(date.part.base)/rate?date=\(date.slot)", text: tr("Give feedback"))
+    }
+
+    /// Each part is an entry of its own in a calendar.
+    private static func calendarFiles(of series: SeriesVisit) -> [MenuLink] {
+        let later = series.parts.drop { $0.base != series.current.base }.dropFirst()
+        return [MenuLink(address: series.current.base + "/calendar.ics", text: tr("Add to calendar"))]
+            + later.filter { $0.meeting.status == .scheduled }.map {
+                MenuLink(address: $0.base + "/calendar.ics", text: tr("Add the dates from \($0.firstDay) to calendar"))
+            }
+    }
+
+    private static func steps(from date: MeetingDate, in series: SeriesVisit) -> [MenuLink] {
+        guard date.part.isOrganizer else { return [] }
+        var links: [MenuLink] = []
+        if series.repeats, date.part.meeting.status == .scheduled, date.isInRule, !date.hasBegun {
+            links.append(MenuLink(address: date.address + "/following", text: "Change this and following dates"))
+        }
+        let (base, whole) = (series.current.base, series.repeats ? "the whole series" : "this meeting")
+        switch series.current.meeting.status {
+        case .scheduled: links.append(MenuLink(address: base + "/cancel", text: "Cancel " + whole))
+        case .ended, .cancelled: links.append(MenuLink(address: base + "/archive", text: "Archive " + whole))
+        case .archived: break
+        }
+        return links
     }
 }

@@ -2,7 +2,6 @@ internal import APIFrame
 internal import APIKit
 internal import APIPlatform
 internal import DomainMeetings
-internal import Hummingbird
 internal import KVStore
 
 /// A group of meeting pages.
@@ -28,50 +27,66 @@ extension MeetingPageGroup {
         ]
     }
 
-    func visit(_ call: PageCall) async throws -> MeetingVisit {
-        try await visit(meetings.view(as: call.meetingCaller()), call)
-    }
-
     /// Also gives the page the meeting's menu, within that of its organization.
-    func visit(_ view: MeetingView, _ call: PageCall) async throws -> MeetingVisit {
-        let visit = MeetingVisit(view, call)
-        let (organization, path) = (visit.meeting.organization, call.request.uri.path)
-        if visit.view.role != .attendee, organization != call.optionalUser.map(OrganizationID.personal) {
+    func visit(_ call: PageCall) async throws -> SeriesVisit {
+        let series = SeriesVisit(try await meetings.series(as: call.meetingCaller()), call, meetings)
+        let organization = series.current.meeting.organization
+        if series.current.view.role != .attendee, organization != call.optionalUser.map(OrganizationID.personal) {
             try await PageScope.enter(organization, call, platform)
         }
-        PageScope.update { $0.record = .init(name: visit.meeting.name, links: visit.links(current: path)) }
-        return visit
+        let record = PageScope.Record(name: series.name, links: series.menu(call))
+        PageScope.update { $0.record = record }
+        return series
     }
 
     /// - Throws: 403 if the caller may read the meeting, but not change it.
-    func organizersVisit(_ call: PageCall) async throws -> MeetingVisit {
-        let visit = try await visit(call)
-        guard visit.isOrganizer else { throw Problem.forbidden }
-        return visit
+    func organizersVisit(_ call: PageCall) async throws -> SeriesVisit {
+        let series = try await visit(call)
+        guard series.current.isOrganizer else { throw Problem.forbidden }
+        return series
+    }
+
+    /// For example `3 coming, 1 maybe, 0 not coming, 2 without an answer`.
+    func answers(on date: MeetingDate) async throws -> String {
+        if let tally = try await meetings.tally(of: date.part.view, on: date.slot) { return tally.words }
+        // There are too many attendees to count them by date.
+        let words = try await meetings.tally(of: date.part.view).words
+        return date.part.meeting.recurrence == nil ? words : "For the whole series: " + words
     }
 }
 
-/// A meeting as the visitor of one of its pages sees it.
+extension MeetingTally {
+    fileprivate var words: String {
+        if total == 0 { return "Nobody is invited yet" }
+        return "\(accepted) coming, \(maybe) maybe, \(rejected) not coming, \(invited) without an answer"
+    }
+}
+
+/// A single meeting, or one part of a series, as the visitor of one of its pages sees it.
 struct MeetingVisit: Sendable {
     let view: MeetingView
     let timetable: MeetingTimetable
-    /// The path of the meeting's main page for this visitor.
-    let base: String
+    /// Set if the visitor came by an invitation's link.
+    let token: String?
 
     var meeting: Meeting { view.meeting }
+    /// The path of the overview for this visitor.
+    var base: String { token.map { "/rsvps/" + URLText.encoded($0) } ?? "/meetings/\(meeting.id)" }
     var isOrganizer: Bool { view.role == .organizer }
     /// A change can reopen a meeting that has ended.
     var isEditable: Bool { meeting.status == .scheduled || meeting.status == .ended }
-    var version: String { "\(view.version.rawValue)" }
+    var firstDay: String { TimeText.Parts(date: meeting.start.date, hour: 0, minute: 0).fullDate }
 
-    init(_ view: MeetingView, _ call: PageCall) {
+    init(_ view: MeetingView, token: String? = nil) {
         self.view = view
+        self.token = token
         timetable = MeetingTimetable(view.meeting)
-        let token = call.part("token")
-        base = token.isEmpty ? "/meetings/\(view.meeting.id)" : "/rsvps/" + URLText.encoded(token)
     }
 
-    func address(of occurrence: MeetingOccurrence) -> String { "\(base)/dates/\(occurrence.occurrence)" }
+    func caller(_ call: PageCall) throws(Problem) -> MeetingCaller {
+        if let token { return .token(token) }
+        return .user(try call.user(), of: meeting.id)
+    }
 
     /// For example `Tuesday 30 March, 10 am to 11 am`, in the meeting's time zone.
     func when(_ occurrence: MeetingOccurrence) -> String {
@@ -81,20 +96,29 @@ struct MeetingVisit: Sendable {
     /// For example `Berlin time`.
     var zone: String { TimeText.zone(meeting.timeZone) }
 
-    /// Returns the links to the meeting's pages.
-    fileprivate func links(current path: String) -> [MenuLink] {
-        var pages = [(suffix: "", text: "Overview")]
-        if meeting.recurrence != nil { pages.append(("/dates", "Dates")) }
-        if isOrganizer {
-            pages += [("/attendees", "Attendees"), ("/messages", "Messages"), ("/feedback", "Feedback")]
-            if meeting.status != .archived { pages.append(("/notes", "Notes and files")) }
-            if isEditable { pages.append(("/edit", "Edit")) }
+    /// The rule in words. Languages other than English name only its interval.
+    var rhythm: String? {
+        guard var rule = meeting.recurrence else { return nil }
+        if PageLanguage.current == .english {
+            // The end of a part is not that of its series, and neither is its count.
+            if meeting.previous != nil, let last = timetable.series.last { rule.end = .until(last.instant) }
+            if meeting.next != nil { rule.end = .never }
+            return try? OccurrenceSeries(start: meeting.start, zone: timetable.zone, rule: rule).summary
         }
-        return pages.map { page in
-            let address = base + page.suffix
-            let isCurrent = page.suffix.isEmpty ? path == address : path.hasPrefix(address)
-            return MenuLink(address: address, text: page.text, isCurrent: isCurrent)
+        return switch rule.frequency {
+        case .daily: tr(rule.interval, "Each day", "Every {n} days")
+        case .weekly: tr(rule.interval, "Each week", "Every {n} weeks")
+        case .monthly: tr(rule.interval, "Each month", "Every {n} months")
+        case .yearly: tr(rule.interval, "Each year", "Every {n} years")
         }
+    }
+
+    /// Returns the coming dates for which an attendee has answered otherwise than for the series.
+    func exceptions(of attendee: MeetingAttendee) -> [MeetingDate] {
+        attendee.occurrenceAnswers.filter { $0.answer != attendee.answer }
+            .compactMap { timetable.occurrence(at: meeting.slot(onDateOf: $0.occurrence)) }
+            .map { MeetingDate(part: self, occurrence: $0) }
+            .filter(\.takesAnswers)
     }
 }
 
@@ -107,14 +131,15 @@ struct MeetingHead: Sendable {
     let done: String?
 
     private static let confirmations = [
-        "created": "The meeting is created. Now invite people.", "saved": "Saved.", "answered": "Your answer is saved.",
-        "invited": "They are invited.", "removed": "Removed.", "rated": "Thank you. Your feedback is saved.",
+        "created": "The meeting is created. Now invite people.", "saved": "Saved.",
+        "answered": trKey("Your answer is saved."),
+        "answeredAll": trKey("Your answer is saved for all dates."),
+        "invited": "They are invited.", "removed": "Removed.", "rated": trKey("Thank you. Your feedback is saved."),
     ]
 
-    init(_ visit: MeetingVisit, _ call: PageCall) {
-        let meeting = visit.meeting
-        (name, base, status) = (meeting.name, visit.base, MeetingLabel(meeting))
-        done = call.query["done"].flatMap { Self.confirmations[$0] }
+    init(_ series: SeriesVisit, _ call: PageCall) {
+        (name, base, status) = (series.name, series.current.base, MeetingLabel(series.current.meeting))
+        done = call.query["done"].flatMap { Self.confirmations[$0] }.map { tr(key: $0) }
     }
 }
 
@@ -134,22 +159,22 @@ struct MeetingLabel: Sendable {
         case .scheduled where meeting.isHidden, .ended where meeting.isHidden:
             self.init("Hidden by an admin", tone: "bad")
         case .scheduled: return nil
-        case .ended: self.init("Ended")
-        case .cancelled: self.init("Cancelled", tone: "bad")
-        case .archived: self.init(meeting.wasCancelled ? "Cancelled, archived" : "Archived")
+        case .ended: self.init(tr("Ended"))
+        case .cancelled: self.init(tr("Cancelled"), tone: "bad")
+        case .archived: self.init(meeting.wasCancelled ? tr("Cancelled, archived") : tr("Archived"))
         }
     }
 
     init(_ attendee: MeetingAttendee, for occurrence: LocalDateTime? = nil, in meeting: Meeting) {
         let (text, tone) =
             switch attendee.answer(for: occurrence) {
-            case .invited: ("No answer", "wait")
-            case .accepted: ("Coming", "good")
-            case .rejected: ("Not coming", "bad")
-            case .maybe: ("Maybe", "warn")
+            case .invited: (tr("No answer"), "wait")
+            case .accepted: (tr("Coming"), "good")
+            case .rejected: (tr("Not coming"), "bad")
+            case .maybe: (tr("Maybe"), "warn")
             }
         let isOutdated = attendee.isOutdated(for: occurrence, in: meeting)
-        self.init(isOutdated ? text + " (old time)" : text, tone: isOutdated ? "warn" : tone)
+        self.init(isOutdated ? tr("\(text) (old time)") : text, tone: isOutdated ? "warn" : tone)
     }
 }
 
@@ -163,17 +188,5 @@ extension PageCall {
     func meetingOccurrence() throws(Problem) -> LocalDateTime {
         guard let time = LocalDateTime(part("occurrence").replacing("%3A", with: ":")) else { throw .notFound() }
         return time
-    }
-
-    /// The version of the meeting that the form was made for.
-    func meetingVersion() throws(Problem) -> Timestamp {
-        guard let seen = form.text("version").flatMap({ UInt64($0) }) else { throw .preconditionRequired }
-        return Timestamp(seen)
-    }
-
-    /// The rejection of a form whose meeting was changed after it was opened.
-    var meetingChangedMeanwhile: FormRejection {
-        let message = "Someone else has changed this. Review your entries and save again"
-        return FormRejection(form: form.withNotice(message), status: 412)
     }
 }

@@ -22,8 +22,11 @@ struct RecurrencePicker: Sendable {
 
     let days: [Day]
     let allowsOnce: Bool
+    /// Whether calendar programs get the rule.
+    let isForCalendars: Bool
 
-    init(_ form: Form, allowsOnce: Bool = true) {
+    init(_ form: Form, allowsOnce: Bool = true, isForCalendars: Bool = false) {
+        self.isForCalendars = isForCalendars
         self.allowsOnce = allowsOnce
         days = DayOfWeek.allCases.map {
             Day(field: Self.field($0), text: $0.name, isTicked: form.isTicked(Self.field($0)))
@@ -123,9 +126,12 @@ struct RecurrencePicker: Sendable {
 
     // MARK: Showing
 
-    /// Fills in the fields for a rule. Call it only for a GET request, or it ticks days that the user has unticked.
+    /// Fills in a stored rule, as a browser sends it if nobody touches the fields.
     static func suggest(_ rule: RecurrenceRule?, start: LocalDateTime, zone: NamedTimeZone, in form: inout Form) {
         form.suggest(rule.map { name($0.frequency) } ?? "once", for: "repeat")
+        form.couple(["start", "timeZone", "repeat", "on-*", "monthly", "every", "rule"])
+        form.couple(["times", "until"])
+        if rule?.isExtended ?? true { form.suggest(MonthlyChoice.day.rawValue, for: "monthly") }
         guard let rule else { return }
         if rule.isExtended { return form.suggest(rule.description, for: "rule") }
         form.suggest("\(rule.interval)", for: "every")

@@ -136,11 +136,13 @@ import Testing
             let (olga, invitation) = (try await world.browser(), try await world.newest("invited"))
             let form = try await olga.open(world.page + "/dates/2090-01-16T10:00/following").form()
             for _ in 1...2 {
-                expect(try await olga.send(form, ["start": "2090-01-16T10:30"]).text.contains("Earlier dates"))
+                expect(try await olga.send(form, ["start": "2090-01-16T10:30"]).text.contains("Previous date"))
             }
             expect(try await world.newest("changed").calendar.all.contains("RRULE:FREQ=MONTHLY;BYDAY=1MO,3MO;COUNT=1"))
             expect(try await world.newest("invited").calendar.all.contains("RRULE:FREQ=MONTHLY;BYDAY=1MO,3MO;COUNT=5"))
-            let earlier = try await Browser(world.client.client).open("/rsvps/" + invitation.token(after: "/rsvps/"))
+            let earlier = try await Browser(world.client.client).open(
+                "/rsvps/" + invitation.token(after: "/rsvps/") + "/dates"
+            )
             expect(try await earlier.html.contains(world.link().dropFirst("/v1".count)))
 
             var id = try await world.client.send(.get, world.path, as: world.olga).json["nextId"].string ?? ""

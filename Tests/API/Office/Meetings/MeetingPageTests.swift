@@ -49,7 +49,7 @@ import Testing
                 let moved = try await ada.send(editor, ["start": "2025-06-18 14:00"])
                 #expect(moved.text.contains("Moved from Tuesday 17 June, 10 am"), "\(moved.text)")
             }
-            expect(try await ada.send(editor, ["start": "2025-06-19T14:00"]).status == 412)
+            expect(try await ada.send(editor, ["start": "2025-06-19T14:00"]).status == 409)
             let last = try await ada.open(base + "/dates/2025-07-01T10:00/edit").form()
             expect(try await ada.send(last, ["step": "cancel"]).text.contains("This date is cancelled"))
             let dates = try await gus.open(link + "/dates").text
@@ -68,9 +68,10 @@ import Testing
             let renamed = try await ada.send(ada.open(base + "/edit").form(), ["name": "Council"])
             #expect(renamed.text.contains("Saved") && renamed.text.contains("1. Budget"), "\(renamed.text)")
             expect(
-                try await ada.send(ada.open(base + "/notes").form(), ["minutes": "A new roof"]).text.contains(
-                    "A new roof"
-                )
+                try await ada.send(ada.open(base + "/dates/2025-06-10T10:00/edit").form(), ["minutes": "A new roof"])
+                    .text.contains(
+                        "A new roof"
+                    )
             )
             expect(try await ada.open("/meetings?q=roof").text.contains("Council"))
             _ = try await ada.send(ada.open(base + "/cancel").form())

@@ -150,6 +150,19 @@ const tellTimes = root => {
 tellTimes(document);
 setInterval(() => tellTimes(document), 30000);
 
+// Adds a meeting's time in the browser's zone, if that differs from the time shown.
+for (const line of document.querySelectorAll("[data-shown-zone]")) {
+  const parts = { weekday: "long", day: "numeric", month: "long", hour: "numeric", minute: "2-digit", hourCycle: language === "en" ? "h12" : "h23" };
+  const span = timeZone => new Intl.DateTimeFormat(dateLocale, { ...parts, timeZone }).formatRange(new Date(line.dataset.start), new Date(line.dataset.end));
+  line.append(span());
+  try {
+    line.hidden = span() === span(line.dataset.shownZone);
+  } catch {
+    // The browser does not know the meeting's zone.
+    line.hidden = false;
+  }
+}
+
 // Replaces an element's content, and keeps the user's place in it: open sections, scrolled tables and the focus.
 function replaceContent(part, html) {
   const controls = () => Array.from(part.querySelectorAll("summary, a[href], .scroll"));

@@ -1,0 +1,123 @@
+import Domain
+import HTTPTypes
+import TestAssertions
+import Testing
+
+@testable import APITestSupport
+
+/// The pages of a weekly series, whose dates are the Mondays of January 2090.
+@Suite struct DatePageTests {
+    private static let weekly = #", "recurrence": "FREQ=WEEKLY;COUNT=5", "location": "Hall""#
+
+    @Test func anAnswerOnADatesPageIsCountedAndListedForThatDateOnly() async throws {
+        try await InvitationSite.test(Self.weekly) { world async throws in
+            let (olga, gus, link) = (
+                try await world.browser(), Browser(world.client.client), try await world.guestPage()
+            )
+            try await gus.submit(link, ["answer": "accepted"]).text.expect(has: "saved for all dates")
+            try await gus.submit(link, ["answer": "rejected"]).text.expect(has: "Gus : Not coming")
+            try await gus.submit(link + date(16), ["answer": "maybe"]).text.expect(has: "Gus : Maybe")
+            try await olga.open(world.page).text.expect(has: "0 coming, 0 maybe, 1 not coming")
+            try await olga.open(world.page + date(9)).text.expect(has: "1 coming, 0 maybe, 0 not coming")
+
+            for (query, isListed) in [
+                ("answer=rejected", true), ("answer=accepted", false), ("answer=accepted&date=2090-01-09T10:00", true),
+                ("q=GUS", true), ("q=ada", false),
+            ] {
+                let text = try await olga.open(world.page + "/attendees?" + query).text
+                #expect(text.contains(InvitationSite.guest) == isListed, "\(query)")
+            }
+
+            try await gus.submit(link, ["answer": "accepted", "dates": "all"]).text.expect(has: "Gus : Coming")
+            try await olga.submit(world.page + date(9) + "/edit", ["start": "2090-01-11T10:00"])
+            try await gus.open(link + date(9)).text.expect(has: "Please answer again")
+        }
+    }
+
+    @Test func aSplitSeriesIsOneMeetingToThoseInvitedToAllOfIt() async throws {
+        try await InvitationSite.test(Self.weekly) { world async throws in
+            let (olga, guest, link) = (
+                try await world.browser(), Browser(world.client.client), try await world.guestPage()
+            )
+            try await olga.submit(world.page + date(2) + "/edit", ["agenda": "Salaries"])
+            try await olga.submit(world.page + date(16) + "/following", ["start": "2090-01-16T11:00"])
+            expect(try await olga.open("/meetings").html.ranges(of: "<bdi>Board</bdi>").count == 1)
+
+            // A link that was mailed before the split follows its date.
+            try await guest.submit(link + date(23), ["answer": "maybe", "note": "Late train"]).text.expect(
+                has: "11 am to noon"
+            )
+            try await guest.submit(link + date(9), ["answer": "maybe", "note": "Early bus"])
+            let messages = try await olga.open(world.page + "/messages").text
+            #expect(messages.contains("Late train") && messages.contains("Early bus"))
+
+            try await olga.submit(world.page + "/attendees", ["people": "all@example.org"])
+            let whole = try await guest.open(world.guestPage(of: "all@example.org") + "/dates").text
+            #expect(whole.ranges(of: "January 2090").count == 5, "\(whole)")
+
+            let later = try await world.client.send(.get, world.path, as: world.olga).json["nextId"].string ?? ""
+            let body = #"{"attendees": [{"email": "late@example.org", "name": "Late"}]}"#
+            _ = try await world.client.send(.post, "/v1/meetings/\(later)/attendees", as: world.olga, body: body)
+            let partial = try await guest.open(world.guestPage(of: "late@example.org") + date(2)).text
+            #expect(partial.ranges(of: "January 2090").count == 3 && !partial.contains("Salaries"), "\(partial)")
+
+            try await olga.submit(world.page + "/cancel", [:])
+            try await guest.open(link + date(30)).text.expect(has: "This date is cancelled")
+        }
+    }
+
+    @Test func anAgendaMovesWithItsDateToAnotherWeekdayDespiteADoubleClick() async throws {
+        try await InvitationSite.test(Self.weekly) { world async throws in
+            let olga = try await world.browser()
+            try await olga.submit(world.page + date(16) + "/edit", ["agenda": "The roof"])
+            let form = try await olga.open(world.page + date(16) + "/following").form()
+            for _ in 1...2 {
+                let text = try await olga.send(form, ["start": "2090-01-17T10:00"]).text
+                #expect(text.contains("Tuesday 17 January") && text.contains("The roof"), "\(text)")
+            }
+            try await olga.open(world.page + date(16)).text.expect(has: "no longer in the series")
+        }
+    }
+
+    @Test func minutesKeepAColleaguesAgendaAndSurviveCancellingTheDate() async throws {
+        try await InvitationSite.test(Self.weekly) { world async throws in
+            let (olga, editor) = (try await world.browser(), world.page + date(2) + "/edit")
+            let form = try await olga.open(editor).form()
+            try await olga.submit(editor, ["agenda": "The roof"])
+            let conflict = try await olga.send(form, ["agenda": "The cellar"])
+            #expect(
+                conflict.status == 409 && conflict.html.contains("The roof") && conflict.html.contains("The cellar")
+            )
+            let text = try await olga.send(form, ["minutes": "No quorum", "step": "cancel"]).text
+            text.expect(has: "This date is cancelled", "The roof", "No quorum")
+        }
+    }
+
+    @Test func anInvitationIsInTheGuestsLanguage() async throws {
+        try await InvitationSite.test(Self.weekly) { world async throws in
+            let (gus, link) = (Browser(world.client.client), try await world.guestPage())
+            let text = try await gus.open(link + "?lang=de").text
+            #expect(
+                ["Montag, 2. Januar", "Jede Woche", "Nehmen Sie teil?"].allSatisfy { text.contains($0) },
+                "\(text)"
+            )
+            try await gus.submit(link, ["answer": "accepted"]).text.expect(has: "für alle Termine gespeichert")
+        }
+    }
+
+    private func date(_ day: Int) -> String { "/dates/2090-01-\(day < 10 ? "0" : "")\(day)T10:00" }
+}
+
+extension InvitationSite {
+    fileprivate func guestPage(of address: String = guest) async throws -> String {
+        String(try await link(of: address).dropFirst("/v1".count))
+    }
+}
+
+extension Browser {
+    @discardableResult fileprivate func submit(_ address: String, _ typed: [String: String]) async throws -> Window {
+        let page = try await send(open(address).form(), typed)
+        #expect(page.status == 200, "\(address): \(page.text)")
+        return page
+    }
+}
