@@ -6,7 +6,7 @@ internal import Hummingbird
 /// its text reaches no URL or cookie. Only the user's click repeats it.
 package enum InterruptedRequest {
     /// Leaves room for the login's own fields within the size limit of a form.
-    private static let maxCarriedBytes = 48 << 10
+    private static let maxCarriedBytes = PageDispatcher.formBytesLimit - (16 << 10)
     private static let passwordFields = ["password", "current", "new"]
 
     /// The values of the field `repeat`. An incomplete form must not take effect, so it is sent without a CSRF token,
@@ -33,6 +33,13 @@ package enum InterruptedRequest {
 
     private static func carriedNames(of form: Form) -> [String] {
         form.hidden.map(\.name).filter { !passwordFields.contains($0) }
+    }
+
+    /// Returns the entries that an error page shows for copying. Single words are left out, because they cannot be told
+    /// from ids and secrets.
+    static func typedTexts(of form: Form) -> [String] {
+        carriedNames(of: form).filter { $0 != "code" && form.isChanged($0) }.compactMap(form.text)
+            .filter { $0.contains { $0.isWhitespace || !$0.isASCII } }
     }
 
     package static func isCarried(by form: Form) -> Bool { form.text("repeat") != nil }

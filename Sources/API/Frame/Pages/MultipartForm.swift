@@ -9,6 +9,9 @@ struct MultipartForm: Sendable {
     static let textBytesLimit = 1 << 20
     private static let partsLimit = 1_000
     private static let headBytesLimit = 4 << 10
+    private static let malformed = Problem.malformed(
+        "The form was not sent completely. Please go back and send it again."
+    )
 
     /// The last value of a repeated name wins.
     private(set) var fields: [String: String] = [:]
@@ -16,24 +19,20 @@ struct MultipartForm: Sendable {
 
     /// - Parameter contentType: The header that names the boundary.
     init(_ body: [UInt8], contentType: String) throws(Problem) {
-        let malformed = Problem.malformed("The form was not sent completely. Please go back and send it again.")
-        guard let boundary = Self.parameter("boundary", in: Array(contentType.utf8)[...]),
-            (1...70).contains(boundary.utf8.count), !boundary.utf8.contains(13)
-        else { throw malformed }
-        let delimiter = Array("\r\n--\(boundary)".utf8)
-        guard body.starts(with: delimiter.dropFirst(2)) else { throw malformed }
+        let delimiter = try Self.delimiter(in: contentType)
+        guard body.starts(with: delimiter.dropFirst(2)) else { throw Self.malformed }
         var rest = body.dropFirst(delimiter.count - 2)
         var textBytes = 0
         for _ in 0...Self.partsLimit {
             if rest.starts(with: "--".utf8) { return }
-            guard let headEnd = Self.index(of: Array("\r\n\r\n".utf8), in: rest.prefix(Self.headBytesLimit)),
+            guard let headEnd = Self.headEnd(in: rest),
                 let end = Self.index(of: delimiter, in: rest[(headEnd + 4)...])
-            else { throw malformed }
+            else { throw Self.malformed }
             let (head, content) = (rest[..<headEnd], rest[(headEnd + 4)..<end])
             rest = rest[(end + delimiter.count)...]
             guard let disposition = Self.header("content-disposition", in: head),
                 let name = Self.parameter("name", in: disposition)
-            else { throw malformed }
+            else { throw Self.malformed }
             if let fileName = Self.parameter("filename", in: disposition) {
                 // A file input without a selection is sent as a file without a name.
                 if fileName.isEmpty, content.isEmpty { continue }
@@ -48,8 +47,19 @@ struct MultipartForm: Sendable {
         throw .malformed("The form has too many fields.")
     }
 
+    static func delimiter(in contentType: String) throws(Problem) -> [UInt8] {
+        guard let boundary = parameter("boundary", in: Array(contentType.utf8)[...]),
+            (1...70).contains(boundary.utf8.count), !boundary.utf8.contains(13)
+        else { throw malformed }
+        return Array("\r\n--\(boundary)".utf8)
+    }
+
+    static func headEnd(in part: ArraySlice<UInt8>) -> Int? {
+        index(of: Array("\r\n\r\n".utf8), in: part.prefix(headBytesLimit))
+    }
+
     /// Finds a pattern in linear time, provided that its first byte occurs at most twice in it.
-    private static func index(of pattern: [UInt8], in bytes: ArraySlice<UInt8>) -> Int? {
+    static func index(of pattern: [UInt8], in bytes: ArraySlice<UInt8>) -> Int? {
         let offset = bytes.withUnsafeBufferPointer { buffer -> Int? in
             let (first, last) = (pattern[0], buffer.count - pattern.count)
             var index = 0
@@ -62,7 +72,7 @@ struct MultipartForm: Sendable {
         return offset.map { bytes.startIndex + $0 }
     }
 
-    private static func header(_ name: String, in head: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
+    static func header(_ name: String, in head: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
         for line in head.split(whereSeparator: { $0 == 13 || $0 == 10 }) {
             guard let colon = line.firstIndex(of: UInt8(ascii: ":")),
                 String(decoding: line[..<colon], as: UTF8.self).lowercased() == name
@@ -73,7 +83,7 @@ struct MultipartForm: Sendable {
     }
 
     /// Browsers percent-encode a quotation mark inside a value, and do not escape backslashes.
-    private static func parameter(_ name: String, in header: ArraySlice<UInt8>) -> String? {
+    static func parameter(_ name: String, in header: ArraySlice<UInt8>) -> String? {
         let quote = UInt8(ascii: "\"")
         var isQuoted = false
         let parameters = header.split { byte in

@@ -8,7 +8,7 @@ internal import NIOCore
 /// Dispatches page requests: authenticates the visitor, checks form submissions, runs the handler and renders its
 /// reply.
 package struct PageDispatcher: Sendable {
-    private static let formBytesLimit = 64 << 10
+    static let formBytesLimit = MultipartForm.textBytesLimit
     /// The content security policy: same-origin resources only, and no inline scripts or styles.
     private static let policy =
         "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; "
@@ -177,18 +177,17 @@ package struct PageDispatcher: Sendable {
         guard !PageSessions.isCrossSite(request) else { throw Problem.crossSiteForm }
         guard let send = route.send else { throw Problem.methodNotAllowed(allowed: [.get, .head]) }
         // Files are stored only for a visitor who is signed in.
-        if route.multipartBytesLimit != nil, request.mediaType == "multipart/form-data", visitor.caller == nil {
+        if let limit = route.multipartBytesLimit, request.mediaType == "multipart/form-data", visitor.caller == nil {
             if let sessionError = visitor.sessionError { throw sessionError }
-            let length = request.headers[.contentLength].flatMap { Int($0) } ?? .max
-            let small = length <= Self.formBytesLimit ? try await readFiles(route, request)?.form : nil
+            let text = try await MultipartForm.readText(of: request, limitBytes: limit, within: bodies.budget)
             var call = PageCall(
                 request: request,
                 context: context,
                 visitor: visitor,
-                form: Form(for: visitor, small?.fields ?? [:]),
+                form: Form(for: visitor, text.fields),
                 query: query
             )
-            call.uploads = small?.files ?? []
+            call.uploads = text.files
             let signIn = InterruptedRequest.signInPage(for: call, to: route)
             return await response(signIn ?? .redirect("/sign-in?next=" + URLText.encoded(request.uri.path)), call)
         }
@@ -210,6 +209,22 @@ package struct PageDispatcher: Sendable {
         )
         call.form.fileBytesLimit = route.attachments?.bytesLimit
         if route.uploadBytesLimit != nil { call.uploads = multipart?.form.files ?? [] }
+        do {
+            return try await process(call, files: multipart?.form.files ?? [], route, send)
+        } catch {
+            return await problem(error, request, context, visitor, typed: InterruptedRequest.typedTexts(of: call.form))
+        }
+    }
+
+    /// Passes a form to its handler, and shows its page again if it is refused.
+    private func process(
+        _ submission: PageCall,
+        files: [FileUpload],
+        _ route: PageRoute,
+        _ send: @escaping PageRoute.Handler
+    ) async throws -> Response {
+        var call = submission
+        let (request, visitor) = (call.request, call.visitor)
         let guests = guests?.isGuestForm(route, call) == true ? guests : nil
         let draft = FormDraft(names: route.drafted, request: request, isSecure: sessions.isSecure)
         draft.identify(&call.form)
@@ -225,7 +240,7 @@ package struct PageDispatcher: Sendable {
                 let form = call.form.renewed().withNotice(tr("Please check the form and send it again"))
                 throw FormRejection(form: form, status: 403)
             }
-            if let attachments = route.attachments, let files = multipart?.form.files, !files.isEmpty {
+            if let attachments = route.attachments, !files.isEmpty {
                 try await call.store(files, in: attachments)
             }
             let reply =
@@ -310,11 +325,13 @@ package struct PageDispatcher: Sendable {
         _ error: any Error,
         _ request: Request,
         _ context: APIContext,
-        _ visitor: Visitor
+        _ visitor: Visitor,
+        typed: [String] = []
     ) async -> Response {
         let problem = Problem.of(error)
         problem.log(because: error, to: context.logger, requestID: context.requestID)
-        let view = ProblemView(problem, request, requestID: context.requestID)
+        var view = ProblemView(problem, request, requestID: context.requestID)
+        view.typed = typed
         var content = PageContent(template: "problem", view: view, title: view.headline, status: problem.status)
         if problem.isTransient, request.isRead { content.refreshSeconds = 3 }
         let call = PageCall(

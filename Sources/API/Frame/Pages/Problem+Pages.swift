@@ -68,6 +68,8 @@ struct ProblemView: Sendable {
     let detail: String?
     /// A link to offer in addition to the start page.
     var next: Link?
+    /// The texts of a form that cannot be shown again.
+    var typed: [String] = []
     /// The request's id in the logs; set only for internal errors.
     let requestID: String?
 
@@ -107,7 +109,6 @@ struct ProblemView: Sendable {
                 isForm
                 ? tr("Nothing was changed and nothing was charged. Please try again in a few seconds.")
                 : tr("This page will reload in a few seconds.")
-            detail = isForm ? tr("Go back, and send the form again: what you typed is still there.") : nil
         case (504, _):
             headline = tr("We do not know yet whether that worked")
             lead = tr("We did not receive a confirmation. Please check before you try again.")
@@ -118,6 +119,9 @@ struct ProblemView: Sendable {
         default:
             headline = tr("That did not work")
             lead = problem.message
+        }
+        if isForm, detail == nil, [413, 429, 503].contains(problem.status.code) {
+            detail = tr("Go back, and send the form again: what you typed is still there.")
         }
         self.detail = detail
         self.requestID = id

@@ -33,6 +33,16 @@ import Testing
         #expect(form.files.map { Array($0.content) } == [Array("\r\n--\r\n\r\n".utf8), []])
     }
 
+    @Test func discardsFilesWhereverTheChunksEnd() throws {
+        let whole = Self.body(["text": "a\r\n\r\nb"], files: [("a.txt", "\r\n------Boundary\r\n\r\n"), ("b.txt", "b")])
+        let expected = Self.body(["text": "a\r\n\r\nb"], files: [("a.txt", ""), ("b.txt", "")])
+        for size in 1...whole.count {
+            var filter = MultipartForm.FileFilter(delimiter: try MultipartForm.delimiter(in: Self.contentType))
+            for start in stride(from: 0, to: whole.count, by: size) { filter.append(whole[start...].prefix(size)) }
+            #expect(filter.body == expected)
+        }
+    }
+
     @Test func refusesATruncatedFormAndSurvivesADamagedOne() {
         let whole = Self.body(["text": "a"], files: [("a.txt", "content")])
         for count in 0..<whole.count - 2 {
@@ -86,7 +96,7 @@ import Testing
             let signIn = try await send(fields, [("b.txt", "b")])
             #expect(signIn.status == 401 && signIn.html.contains("Trustees") && world.storedParts == 1)
             let large = [("b.txt", String(repeating: "b", count: 64 << 10))]
-            expect(try await send(fields, large).headers[.location] == "/sign-in?next=%2Fmeetings%2Fnew")
+            expect(try await send(fields, large).html.contains("Trustees") && world.storedParts == 1)
         }
     }
 }
