@@ -39,6 +39,8 @@ extension Commitments {
                 let rule = "must be at most \(Self.presetLevelsLimit) amounts above zero"
                 throw DomainError.invalid("/levels", "out-of-range", rule)
             }
+            // The read makes concurrent changes conflict, which a form's precondition relies on.
+            _ = try await txn.get(RaiseLevels.key(of: id).bytes)
             txn.put(RaiseLevels(amounts), at: RaiseLevels.key(of: id))
         }
     }

@@ -22,7 +22,7 @@ import Testing
             #expect(saved.text.contains("Saved.") && settings[.ticketHoldSeconds] == 90)
             expect(try await browser.send(form, ["value": "90"]).status == 200 && settings.version == 1)
             let stale = try await browser.send(form, ["value": "30"])
-            #expect(stale.status == 412 && stale.text.contains("changed this to 90"))
+            #expect(stale.status == 409 && stale.text.contains("It now says: 90"))
             _ = try await browser.send(stale.form(), ["step": "remove"])
             #expect(settings[.ticketHoldSeconds] == 600)
             let history = try await browser.open("/console/settings/history")

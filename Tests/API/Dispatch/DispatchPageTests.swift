@@ -220,11 +220,11 @@ import Testing
             #expect(["taxBasisPoints", "radius1", "minuteFee"].map { editor.fields[$0] } == ["8.1", "2.5", "0.40"])
             let lake = ["zone2": "Lake", "centre2": "46 8", "radius2": "1"]
             for _ in 0..<2 { try await mia.send(editor, lake).shows("€24 an hour, two zones") }
-            expect(try await mia.send(editor, ["name": "Lift"]).status == 412)
+            try await mia.send(editor, ["name": "Lift"]).shows("Lift", "two zones")
 
             let adding = try await mia.open(api.scene + "/helpers/new").form()
             try await mia.send(adding, ["person": "rita@example.org"]).shows("No account has confirmed")
-            try await mia.send(adding, ["person": "rita", "skills": "lift; drive", "zone-2": "Lake"]).shows(
+            try await mia.send(adding, ["person": "rita", "skills": "lift; drive", "zone-Lake": "Lake"]).shows(
                 "lift, drive; Lake"
             )
             for path in ["/helpers", "/helpers/\(api.rita.id)"] {

@@ -61,6 +61,12 @@ struct WebhookPages: PageGroup {
         (form.required("url", "URL", .text(1...2_000)), tickedTypes(in: form))
     }
 
+    private static func suggest(_ webhook: Webhook, in form: inout Form) {
+        form.suggest(webhook.url, for: "url")
+        form.describe("url", label: "URL")
+        for type in webhook.eventTypes ?? WebhookEventType.defaults { form.suggest("on", for: type.name) }
+    }
+
     // MARK: Listing and adding
 
     private struct All: Sendable {
@@ -122,11 +128,7 @@ struct WebhookPages: PageGroup {
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let stored = try await find(call)
-        var form = call.form
-        if form.text("step") != "save" {
-            form.put(stored.record.url, for: "url")
-            for type in stored.record.eventTypes ?? [] { form.put("on", for: type.name) }
-        }
+        let form = call.form.editing { Self.suggest(stored.record, in: &$0) }
         let page = try await webhooks.deliveries(to: stored.record.id, nil, by: call.user(), call.page(limit: 20))
         let view = One(
             webhook: Row(stored.record),
@@ -145,9 +147,19 @@ struct WebhookPages: PageGroup {
         switch call.form.text("step") {
         case "test": _ = try await webhooks.test(id, by: user)
         case "resend": try await DeliveryRow.resend(call) { try await webhooks.redeliver($0, to: id, by: user) }
+        case "save": return try await call.savingChanges { try await save(call) }
         default: return try await edit(stored, call)
         }
         return .redirect(stored.record.pagePath + "#deliveries")
+    }
+
+    private func save(_ call: PageCall) async throws -> PageReply {
+        let stored = try await find(call)
+        let (url, types) = try call.merging { Self.suggest(stored.record, in: &$0) }.read(Self.read)
+        var change = Webhooks.Change()
+        (change.url, change.eventTypes) = (url, .some(types))
+        _ = try await webhooks.change(stored.record.id, change, ifVersion: stored.version, by: call.user())
+        return .redirect(stored.record.pagePath + "?saved=1")
     }
 
     private func edit(_ stored: Stored<Webhook>, _ call: PageCall) async throws -> PageReply {
@@ -156,9 +168,6 @@ struct WebhookPages: PageGroup {
         let (webhook, user) = (stored.record, try call.user())
         var change = Webhooks.Change()
         switch call.form.text("step") {
-        case "save":
-            let (url, types) = try call.read(Self.read)
-            (change.url, change.eventTypes) = (url, .some(types))
         case "enable": change.status = .active
         case "disable": change.status = .disabled
         case "secret": return secret(of: try await webhooks.replaceKey(of: webhook.id, by: user))

@@ -105,18 +105,22 @@ struct BookPages: PageGroup {
         let isSaved: Bool
     }
 
+    private static func storedFirstDay(_ visit: BooksVisit) -> PageCall.StoredFields {
+        { form in form.suggest(try await visit.books.firstDay()?.description, for: "firstDay") }
+    }
+
     @Sendable private func showFirstDay(_ call: PageCall) async throws -> PageReply {
-        let day = try await BooksVisit(call, platform).books.firstDay()
-        var form = call.form
-        if call.request.isRead, let day { form.suggest(day.description, for: "firstDay") }
+        let form = try await call.editing(Self.storedFirstDay(BooksVisit(call, platform)))
         let view = FirstDayView(isSaved: call.query["saved"] != nil)
         return .page("books-first-day", view, title: "First day of the books", form: form)
     }
 
     @Sendable private func setFirstDay(_ call: PageCall) async throws -> PageReply {
         let visit = try await BooksVisit(call, platform)
-        let day = try call.read { $0.optional("firstDay", "First day", .date) }
-        try await call.repeating { try await visit.books.setFirstDay(day, offlineGifts: platform.offlineGifts) }
+        try await call.savingChanges(to: Self.storedFirstDay(visit)) { call in
+            let day = try call.read { $0.optional("firstDay", "First day", .date) }
+            try await call.repeating { try await visit.books.setFirstDay(day, offlineGifts: platform.offlineGifts) }
+        }
         return .redirect(visit.root + "/first-day?saved=yes")
     }
 
@@ -134,25 +138,39 @@ struct BookPages: PageGroup {
         let isSaved: Bool
     }
 
+    private static func storedCodes(_ visit: BooksVisit) -> PageCall.StoredFields {
+        { form in
+            let codes = try await visit.books.codes()
+            for account in BookAccount.allCases {
+                form.suggest(codes[account], for: account.name)
+                form.describe(account.name, label: account.label)
+            }
+        }
+    }
+
     @Sendable private func showCodes(_ call: PageCall) async throws -> PageReply {
         let visit = try await BooksVisit(call, platform)
-        let codes = try await visit.books.codes()
+        let form = try await call.editing(Self.storedCodes(visit))
         let fields = BookAccount.allCases.map { account in
             CodesView.Field(
                 name: account.name,
                 label: account.label,
-                value: (call.request.isRead ? codes[account] : call.form.text(account.name)) ?? "",
+                value: form.text(account.name) ?? "",
                 error: call.form.faults.first { $0.name == account.name }?.detail
             )
         }
         let view = CodesView(fields: fields, isSaved: call.query["saved"] != nil)
-        return .page("books-codes", view, title: "Account codes")
+        return .page("books-codes", view, title: "Account codes", form: form)
     }
 
     @Sendable private func setCodes(_ call: PageCall) async throws -> PageReply {
         let visit = try await BooksVisit(call, platform)
-        let codes: [BookAccount: String] = BookAccount.allCases.reduce(into: [:]) { $0[$1] = call.form.text($1.name) }
-        try await call.repeating { try await visit.books.setCodes(codes) }
+        try await call.savingChanges(to: Self.storedCodes(visit)) { call in
+            let codes: [BookAccount: String] = BookAccount.allCases.reduce(into: [:]) {
+                $0[$1] = call.form.text($1.name)
+            }
+            try await call.repeating { try await visit.books.setCodes(codes) }
+        }
         return .redirect(visit.root + "/codes?saved=yes")
     }
 }

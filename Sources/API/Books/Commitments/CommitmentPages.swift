@@ -98,9 +98,7 @@ struct CommitmentPages: PageGroup {
         func sum(_ part: (CommitmentBalance) -> Int64) -> String {
             MoneyText.short(Money(all.reduce(0) { $0 + $1.sum(part).amount }, event.currency))
         }
-        var form = call.form
-        let levels = try await platform.commitments.levels(of: event.id, for: call.user())
-        form.suggest(levels.map { MoneyText.plain(Money($0, event.currency)) }.joined(separator: " "), for: "levels")
+        let form = try await call.editing(storedLevels(of: event, call))
         let view = All(
             promised: sum(\.due),
             paid: sum(\.paid),
@@ -121,6 +119,18 @@ struct CommitmentPages: PageGroup {
             try await call.repeating { try await platform.commitments.sendLinks(of: event.id, by: call.user()) }
             return .redirect("/organize/\(event.id)/commitments?sent")
         }
+        return try await call.savingChanges(to: storedLevels(of: event, call)) { try await saveLevels(of: event, $0) }
+    }
+
+    private func storedLevels(of event: Event, _ call: PageCall) -> PageCall.StoredFields {
+        { form in
+            let levels = try await platform.commitments.levels(of: event.id, for: call.user())
+            let amounts = levels.map { MoneyText.plain(Money($0, event.currency)) }
+            form.suggest(amounts.joined(separator: " "), for: "levels")
+        }
+    }
+
+    private func saveLevels(of event: Event, _ call: PageCall) async throws -> PageReply {
         let typed = (call.form.text("levels") ?? "").replacing(", ", with: " ").split(whereSeparator: \.isWhitespace)
         let levels = typed.compactMap { MoneyText.amount(String($0), in: event.currency) }
         guard levels.count == typed.count else {
@@ -166,10 +176,9 @@ struct CommitmentPages: PageGroup {
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let (event, found) = try await statement(call)
-        var form = call.form
+        var form = call.form.editing { $0.suggest(found.person.email, for: "email") }
         form.suggest(event.today(platform).description, for: "date")
         form.suggest(found.person.name, for: "name")
-        form.suggest(found.person.email, for: "email")
         let row = Row(found)
         let search = String((form.text("q") ?? "").prefix(200))
         let likely = try await platform.commitments
@@ -217,8 +226,15 @@ struct CommitmentPages: PageGroup {
         return try await call.confirming("We are saving the change") {
             switch call.form.text("step") {
             case "address":
-                let address = try call.read { $0.required("email", "Email", .email) }
-                try await call.repeating { try await commitments.setAddress(address, of: id, at: event.id, by: user) }
+                let stored: PageCall.StoredFields = {
+                    $0.suggest(try await statement(call).1.person.email, for: "email")
+                }
+                try await call.savingChanges(to: stored) { call in
+                    let address = try call.read { $0.required("email", "Email", .email) }
+                    try await call.repeating {
+                        try await commitments.setAddress(address, of: id, at: event.id, by: user)
+                    }
+                }
             case "attach":
                 let gift = try Self.gift(in: call)
                 try await call.repeating { try await commitments.attach(gift, to: [], of: id, at: event.id, by: user) }

@@ -59,21 +59,27 @@ struct ContactPages: PageGroup {
             link: "\(visit.root)/contacts/\(donor.id)",
             isUser: donor.kind != .contact
         )
-        var form = call.form
-        if call.request.isRead { form.suggest(donor.details) }
+        let form = call.form.editing { $0.suggest(donor.details) }
         return .page("contact-form", view, title: "Edit a donor", form: form)
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         let (id, organization): (DonorID, OrganizationID) = (try call.id("contact"), try call.id("organization"))
-        let details = try call.read { $0.contactDetails() }
+        let stored: PageCall.StoredFields = { form in
+            form.suggest(
+                try await platform.donorLists.donor(id.rawValue, of: organization, for: call.user()).whole.details
+            )
+        }
         return try await call.confirming("We are saving the contact") {
-            try await call.repeating {
-                try await platform.donorDirectory.correct(id, of: organization, by: call.user()) { known in
-                    let consent = known.consent
-                    known = details
-                    known.consent = consent
-                    known.allowsContact = details.allowsContact
+            try await call.savingChanges(to: stored) { call in
+                let details = try call.read { $0.contactDetails() }
+                try await call.repeating {
+                    try await platform.donorDirectory.correct(id, of: organization, by: call.user()) { known in
+                        let consent = known.consent
+                        known = details
+                        known.consent = consent
+                        known.allowsContact = details.allowsContact
+                    }
                 }
             }
             return .redirect("/organizations/\(organization)/donors/\(id)")

@@ -162,7 +162,8 @@ struct OfflineGiftPages: PageGroup {
             benefit: gift.terms.benefit,
             valueReceived: MoneyText.short(Money(gift.terms.valueReceived, gift.money.currency)),
             isDeductible: gift.terms.isDeductible,
-            asksPostmark: try await platform.receipts.asksPostmark(of: gift.organization),
+            asksPostmark: try await platform.receipts.asksPostmark(of: gift.organization)
+                || gift.terms.postmarkedOn != nil,
             importLink: gift.importID.map { "\(visit.root)/imports/\($0)" },
             payment: try await PaymentView(payment, comparingWith: platform.giftImports),
             isHistory: gift.isHistory,
@@ -183,17 +184,19 @@ struct OfflineGiftPages: PageGroup {
     @Sendable private func showTerms(_ call: PageCall) async throws -> PageReply {
         let (view, gift) = (try await view(call), try await gift(call))
         if view.isVoid { return .redirect(view.link) }
-        var form = call.form
-        if call.request.isRead { gift.terms.suggest(in: &form, gift.money.currency) }
+        let form = call.form.editing { gift.terms.suggest(in: &$0, gift.money.currency) }
         return .page("tax-terms", view, title: "Change the deductible part", form: form)
     }
 
     @Sendable private func saveTerms(_ call: PageCall) async throws -> PageReply {
         let gift = try await gift(call)
-        let terms = try call.read { TaxTerms.read(from: &$0, in: gift.money.currency) }
+        let stored: PageCall.StoredFields = { try await self.gift(call).terms.suggest(in: &$0, gift.money.currency) }
         return try await call.confirming("We are saving the change") {
-            try await call.repeating {
-                _ = try await gifts.setTerms(terms, of: gift.id, in: gift.organization, by: call.user())
+            try await call.savingChanges(to: stored) { call in
+                let terms = try call.read { TaxTerms.read(from: &$0, in: gift.money.currency) }
+                try await call.repeating {
+                    _ = try await gifts.setTerms(terms, of: gift.id, in: gift.organization, by: call.user())
+                }
             }
             return .redirect("/organizations/\(gift.organization)/offline-gifts/\(gift.id)")
         }

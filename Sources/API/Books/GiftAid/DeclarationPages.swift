@@ -92,11 +92,8 @@ struct DeclarationPages: OrganizerPageGroup {
         let visit = try await GiftAidVisit(call, platform)
         let found = try await visit.giftAid.declaration(call.id("declaration"))
         let today = visit.day(at: platform.services.now)
-        var form = call.form
+        var form = call.form.editing { Self.suggest(found, in: &$0) }
         form.suggest(today.description, for: "from")
-        if !TaxDetails.isWanted(in: form) {
-            for (name, value) in found.details.parts { form.suggest(value, for: name) }
-        }
         let view = View(
             declaration: DeclarationView(found, today: today),
             reference: found.reference,
@@ -105,6 +102,10 @@ struct DeclarationPages: OrganizerPageGroup {
             history: Self.history(of: found, visit)
         )
         return .page("gift-aid-declaration", view, title: "Declaration of " + found.details.name, form: form)
+    }
+
+    private static func suggest(_ declaration: GiftAidDeclaration, in form: inout Form) {
+        for (name, value) in declaration.details.parts { form.suggest(value, for: name) }
     }
 
     private static func history(of found: GiftAidDeclaration, _ visit: GiftAidVisit) -> [Entry] {
@@ -130,8 +131,11 @@ struct DeclarationPages: OrganizerPageGroup {
         case "void":
             try await call.repeating { _ = try await visit.giftAid.void(id) }
         default:
-            let details = try call.read(GiftAidFields.readDonor)
-            try await call.repeating { _ = try await visit.giftAid.correct(id, to: details) }
+            let stored: PageCall.StoredFields = { Self.suggest(try await visit.giftAid.declaration(id), in: &$0) }
+            try await call.savingChanges(to: stored) { call in
+                let details = try call.read(GiftAidFields.readDonor)
+                try await call.repeating { _ = try await visit.giftAid.correct(id, to: details) }
+            }
         }
         return .redirect("\(visit.root)/declarations/\(id)")
     }

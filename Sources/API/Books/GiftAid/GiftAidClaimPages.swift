@@ -85,24 +85,34 @@ struct GiftAidClaimPages: OrganizerPageGroup {
     @Sendable private func showPayment(_ call: PageCall) async throws -> PageReply {
         let visit = try await GiftAidVisit(call, platform)
         let claim = try await visit.giftAid.schedule(call.id("claim")).claim
-        var form = call.form
+        var form = call.form.editing { Self.suggestPayment(of: claim, in: &$0) }
         if call.request.isRead {
-            form.suggest((claim.paidOn ?? visit.day(at: platform.services.now)).description, for: "date")
-            form.suggest(Money(abs(claim.paid ?? claim.due), GiftAidChoice.currency).decimal, for: "amount")
+            form.suggest(visit.day(at: platform.services.now).description, for: "date")
+            form.suggest(Money(abs(claim.due), GiftAidChoice.currency).decimal, for: "amount")
         }
         let view = ClaimView(claim: GiftAidClaimView(claim, visit))
         return .page("gift-aid-payment", view, title: claim.due < 0 ? "Your repayment" : "HMRC’s payment", form: form)
     }
 
+    private static func suggestPayment(of claim: GiftAidClaim, in form: inout Form) {
+        form.suggest(claim.paidOn?.description, for: "date")
+        form.suggest(claim.paid.map { Money(abs($0), GiftAidChoice.currency).decimal }, for: "amount")
+    }
+
     @Sendable private func setPaid(_ call: PageCall) async throws -> PageReply {
         let (visit, id) = (try await GiftAidVisit(call, platform), try call.id("claim", as: GiftAidClaimID.self))
-        let (day, amount) = try call.read { form in
-            let day = form.optional("date", "Paid on", .date)
-            return (day, form.amount("amount", "Amount", in: GiftAidChoice.currency, allowingZero: true))
+        let stored: PageCall.StoredFields = {
+            Self.suggestPayment(of: try await visit.giftAid.schedule(id).claim, in: &$0)
         }
-        let isRepayment = try await visit.giftAid.schedule(id).claim.due < 0
-        let signed = amount.map { isRepayment ? -$0 : $0 }
-        try await call.repeating { _ = try await visit.giftAid.setPaid(id, on: day, amount: signed) }
+        try await call.savingChanges(to: stored) { call in
+            let (day, amount) = try call.read { form in
+                let day = form.optional("date", "Paid on", .date)
+                return (day, form.amount("amount", "Amount", in: GiftAidChoice.currency, allowingZero: true))
+            }
+            let isRepayment = try await visit.giftAid.schedule(id).claim.due < 0
+            let signed = amount.map { isRepayment ? -$0 : $0 }
+            try await call.repeating { _ = try await visit.giftAid.setPaid(id, on: day, amount: signed) }
+        }
         return .redirect("\(visit.root)/claims/\(id)")
     }
 

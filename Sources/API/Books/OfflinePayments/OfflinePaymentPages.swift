@@ -51,6 +51,7 @@ struct OfflinePaymentPages: OrganizerPageGroup {
         if call.request.isRead {
             kind.prefill(&form, from: found, today: visit.overview.today, dueBack: try await dueBack(found, visit))
         }
+        if kind == .correct { form = form.editing { kind.suggest(found, in: &$0) } }
         let view = FormView(
             payment: PaymentView(found),
             purposes: kind == .correct ? try await purposes(of: found, chosen: form.text("purpose"), visit) : [],
@@ -93,6 +94,13 @@ struct OfflinePaymentPages: OrganizerPageGroup {
         var target = try target(call)
         target.version = call.form.text("version").flatMap { UInt64($0) }
         let found = try await payments.payment(target, for: user)
+        var call = call
+        // A confirmation is not merged: it must have the effect that its preview has shown.
+        if kind == .correct, call.form.text("step") != "confirm" {
+            call = try call.merging { kind.suggest(found, in: &$0) }
+            call.form.put(String(found.version), for: "version")
+            target.version = found.version
+        }
         let change = try call.read { kind.change(&$0, of: found) }
         guard call.form.text("step") == "confirm" else { return try await preview(change, of: target, kind, call) }
         let key = try call.formKey(for: kind.endpoint.with(found.organization).with(OfflineGiftID(found.id)))

@@ -37,33 +37,41 @@ enum PaymentForm: String, CaseIterable, Sendable {
 
     /// - Parameter dueBack: The amount to propose for a refund, or 0.
     func prefill(_ form: inout Form, from found: RecordedPayment, today: CalendarDate, dueBack: Int64) {
-        let payment = found.payment
-        func plain(_ amount: Int64) -> String { MoneyText.plain(Money(amount, payment.money.currency)) }
         form.put(String(found.version), for: "version")
         switch self {
         // The day is on the bank's statement, and today would hide a bounce of an earlier month.
         case .bounce: break
         case .refund:
-            if dueBack > 0 { form.put(plain(dueBack), for: "amount") }
+            if dueBack > 0 { form.put(MoneyText.plain(Money(dueBack, found.payment.money.currency)), for: "amount") }
             form.put(today.description, for: "date")
             if found.order?.isUnpaid == true { form.put("yes", for: "dueAgain") }
-        case .correct:
-            form.put(plain(payment.money.amount), for: "amount")
-            form.put(payment.date.description, for: "date")
-            form.put(payment.method.name, for: "method")
-            form.suggest(payment.reference, for: "reference")
-            form.suggest(payment.postmarkedOn?.description, for: "postmarkedOn")
-            form.put(found.order.map { "order-\($0.id)" } ?? "gift-\(found.event)", for: "purpose")
-            form.put(OfflinePaymentRoutes.Status(of: payment).name, for: "status")
-            form.suggest(payment.bouncedOn?.description, for: "bouncedOn")
-            if found.isFinal { form.put("yes", for: "final") }
-            for (prefix, refund) in zip(refundPrefixes(of: found), payment.refunds) {
-                form.put(plain(refund.amount), for: prefix + "amount")
-                form.put(refund.date.description, for: prefix + "date")
-                form.put(refund.isFromHand ? "hand" : "bank", for: prefix + "from")
-                if refund.isDueAgain { form.put("yes", for: prefix + "dueAgain") }
-            }
+        case .correct: break
         }
+    }
+
+    /// The fill function of a correction.
+    func suggest(_ found: RecordedPayment, in form: inout Form) {
+        let payment = found.payment
+        func plain(_ amount: Int64) -> String { MoneyText.plain(Money(amount, payment.money.currency)) }
+        form.put(plain(payment.money.amount), for: "amount")
+        form.put(payment.date.description, for: "date")
+        form.put(payment.method.name, for: "method")
+        form.suggest(payment.reference, for: "reference")
+        form.suggest(payment.postmarkedOn?.description, for: "postmarkedOn")
+        form.put(found.order.map { "order-\($0.id)" } ?? "gift-\(found.event)", for: "purpose")
+        form.put(OfflinePaymentRoutes.Status(of: payment).name, for: "status")
+        form.suggest(payment.bouncedOn?.description, for: "bouncedOn")
+        if found.isFinal { form.put("yes", for: "final") }
+        for (prefix, refund) in zip(refundPrefixes(of: found), payment.refunds) {
+            form.put(plain(refund.amount), for: prefix + "amount")
+            form.put(refund.date.description, for: prefix + "date")
+            form.put(refund.isFromHand ? "hand" : "bank", for: prefix + "from")
+            if refund.isDueAgain { form.put("yes", for: prefix + "dueAgain") }
+        }
+        for name in form.names(like: "*") { form.describe(name, label: label(name)) }
+        form.describe("purpose", label: "Purpose", text: found.order.map { "Tickets of \($0.payerName)" } ?? "A gift")
+        // Removing a refund renumbers the later ones.
+        form.couple(["refunds-*"])
     }
 
     func refundFields(of found: RecordedPayment, in form: Form) -> [RefundFields] {

@@ -56,11 +56,7 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
         let visit = try await OrganizationVisit(call, as: .owner, platform)
         guard let identity = visit.identity else { throw Problem.notFound() }
         let settings = try await platform.receipts.settings(of: visit.id, for: call.user())
-        var form = call.form
-        if call.request.isRead {
-            form.suggest(settings.country?.name, for: "country")
-            for field in ReceiptSettings.Field.allCases { form.suggest(settings.values[field], for: field.name) }
-        }
+        let form = call.form.editing { Self.suggest(settings, in: &$0) }
         let view = View(
             countries: CountryProfile.allCases.map {
                 Country(code: $0.name, text: $0.title, isChosen: $0.name == form.text("country"))
@@ -73,8 +69,24 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
         return .page("receipt-settings", view, title: "Receipts and invoices: " + visit.name, form: form)
     }
 
+    private static func suggest(_ settings: ReceiptSettings, in form: inout Form) {
+        form.suggest(settings.country?.name, for: "country")
+        form.describe("country", label: "Country", text: settings.country?.title)
+        for field in ReceiptSettings.Field.allCases {
+            form.suggest(settings.values[field], for: field.name)
+            form.describe(field.name, label: field.label)
+        }
+    }
+
     @Sendable private func save(_ call: PageCall) async throws -> PageReply {
         let visit = try await OrganizationVisit(call, as: .owner, platform)
+        let stored: PageCall.StoredFields = { form in
+            Self.suggest(try await platform.receipts.settings(of: visit.id, for: call.user()), in: &form)
+        }
+        return try await call.savingChanges(to: stored) { try await save($0, of: visit) }
+    }
+
+    private func save(_ call: PageCall, of visit: OrganizationVisit) async throws -> PageReply {
         let settings = try call.read { form in
             var settings = ReceiptSettings(country: form.optional("country", "Country", .choice(CountryProfile.self)))
             for field in ReceiptSettings.Field.allCases {
@@ -105,7 +117,11 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
             }
         }
         do {
-            if unguarded.values != settings.values { try await store(settings, of: visit.id, call) }
+            if unguarded.values != settings.values {
+                var current = try await platform.receipts.settings(of: visit.id, for: call.user())
+                current.values[.bankDetails] = settings.values[.bankDetails]
+                try await store(current, of: visit.id, call)
+            }
         } catch let error as DomainError where error.matches(.secondFactorNeeded) || error.matches(.waitingPeriod) {
             let detail = "The settings are saved, except for the bank details. " + error.detail
             throw DomainError(error.kind, error.code, detail)

@@ -73,10 +73,17 @@ struct NamespacePages: PageGroup {
             return Self(quotaBytes: quota, maxLeaseSeconds: seconds)
         }
 
-        func fields(in form: Form) -> [LabelledField] {
-            var form = form
+        static func of(_ namespace: Namespace) -> Self {
+            Self(quotaBytes: namespace.quotaBytes, maxLeaseSeconds: namespace.maxLeaseSeconds)
+        }
+
+        func suggest(in form: inout Form) {
             form.suggest(ByteText.exactSize(quotaBytes), for: "quota")
             form.suggest("\(maxLeaseSeconds)", for: "maxLeaseSeconds")
+            form.describe("maxLeaseSeconds", label: "Longest lease")
+        }
+
+        static func fields(in form: Form) -> [LabelledField] {
             let wait = "After a restore, the namespace grants no lease or lock for this long."
             return [
                 LabelledField("quota", "Quota", hint: "In bytes, KiB, MiB, GiB or TiB. History counts too.", in: form),
@@ -98,11 +105,13 @@ struct NamespacePages: PageGroup {
             quotaBytes: ServiceLimits.defaultQuotaBytes,
             maxLeaseSeconds: ServiceLimits.defaultMaxLeaseSeconds
         )
+        var form = call.form
+        limits.suggest(in: &form)
         let name = LabelledField("name", "Name", hint: "Lower-case letters, digits and hyphens.", in: call.form)
         let view = ListView(
             isUpgraded: service.database.level >= .namespaces,
             namespaces: try await service.namespaces().map(Usage.init),
-            fields: [name] + limits.fields(in: call.form)
+            fields: [name] + Limits.fields(in: form)
         )
         return .page("console-namespaces", view, title: "Namespaces")
     }
@@ -134,10 +143,10 @@ struct NamespacePages: PageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let namespace = try await service.namespace(call.part("namespace"))
         Self.enter(namespace, section: "")
-        let limits = Limits(quotaBytes: namespace.quotaBytes, maxLeaseSeconds: namespace.maxLeaseSeconds)
+        let form = call.form.editing(Limits.of(namespace).suggest)
         let wasSaved = call.request.isRead && call.query["saved"] != nil
-        let view = View(usage: Usage(namespace), fields: limits.fields(in: call.form), wasSaved: wasSaved)
-        return .page("console-namespace", view, title: namespace.name)
+        let view = View(usage: Usage(namespace), fields: Limits.fields(in: form), wasSaved: wasSaved)
+        return .page("console-namespace", view, title: namespace.name, form: form)
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
@@ -145,8 +154,11 @@ struct NamespacePages: PageGroup {
         if call.form.text("step") == "resume" {
             _ = try await service.resume(name)
         } else {
-            let limits = try call.read(Limits.read)
-            _ = try await service.change(name, quotaBytes: limits.quotaBytes, maxLeaseSeconds: limits.maxLeaseSeconds)
+            let stored: PageCall.StoredFields = { try await Limits.of(service.namespace(name)).suggest(in: &$0) }
+            try await call.savingChanges(to: stored) { call in
+                let new = try call.read(Limits.read)
+                _ = try await service.change(name, quotaBytes: new.quotaBytes, maxLeaseSeconds: new.maxLeaseSeconds)
+            }
         }
         return .redirect("\(Self.path)/\(name)?saved")
     }

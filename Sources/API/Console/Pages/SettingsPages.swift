@@ -121,10 +121,7 @@ struct SettingsPages: PageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let status = try await store.status(of: call.part("name"))
         let setting = status.setting
-        var form = call.form
-        form.suggest(status.value.typed, for: "value")
-        // A form that was rejected as outdated now shows the current value, so it may be sent again.
-        if form.notice != nil || form.text("tag") == nil { form.put("\(status.tag.rawValue)", for: "tag") }
+        let form = call.form.editing { Self.suggest(status, in: &$0) }
         let words: [String] =
             switch setting.form {
             case .boolean: ["true", "false"]
@@ -134,7 +131,7 @@ struct SettingsPages: PageGroup {
         let view = EditView(
             setting: Row(status),
             rule: "The value \(setting.rule).",
-            fallback: (store.settings.localValue(of: setting.name) ?? setting.encodedDefault).displayed,
+            fallback: fallback(of: setting).displayed,
             builtIn: setting.encodedDefault.displayed,
             choices: words.map { Choice(word: $0, isChosen: $0 == form.text("value")) },
             isNumber: status.value.integer != nil,
@@ -146,23 +143,32 @@ struct SettingsPages: PageGroup {
         return .page("console-setting", view, title: setting.name, form: form)
     }
 
+    private func fallback(of setting: any AnySetting) -> SettingValue {
+        store.settings.localValue(of: setting.name) ?? setting.encodedDefault
+    }
+
+    private static func suggest(_ status: SettingStatus, in form: inout Form) {
+        form.suggest(status.value.typed, for: "value")
+        form.requireBaseline()
+    }
+
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         let setting = try store.declaration(of: call.part("name"))
         let isRemoval = call.form.text("step") == "remove"
-        let (value, comment) = try call.read { form in
-            (isRemoval ? nil : Self.value(of: setting, in: &form), form.optional("comment", "Reason", .text(1...200)))
-        }
-        guard let tag = call.form.text("tag").flatMap({ UInt64($0) }) else { throw Problem.preconditionFailed(nil) }
-        let author = ConfigurationAuthor(call.optionalUser, comment: comment)
-        do {
-            _ = try await store.set(setting.name, to: value, ifTag: Timestamp(tag), by: author)
-        } catch let error as DomainError where error == .stale {
-            // After a double click, the change that got in between is this one.
+        var sent = call
+        if isRemoval { sent.form.put(fallback(of: setting).typed, for: "value") }
+        try await call.savingChanges {
             let current = try await store.status(of: setting.name)
-            guard (current.source == .cluster ? current.value : nil) == value else {
-                let notice = "Someone else has changed this to \(current.value.displayed). Save again to overwrite it."
-                throw FormRejection(form: call.form.withNotice(notice), status: 412)
+            let (value, comment) = try sent.merging { Self.suggest(current, in: &$0) }.read { form in
+                (
+                    isRemoval ? nil : Self.value(of: setting, in: &form),
+                    form.optional("comment", "Reason", .text(1...200))
+                )
             }
+            // A double click finds the change made.
+            guard (current.source == .cluster ? current.value : nil) != value else { return }
+            let author = ConfigurationAuthor(call.optionalUser, comment: comment)
+            _ = try await store.set(setting.name, to: value, ifTag: current.tag, by: author)
         }
         return .redirect("\(Self.path)/\(setting.name)?saved")
     }

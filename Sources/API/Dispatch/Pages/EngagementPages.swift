@@ -73,7 +73,6 @@ struct EngagementPages: PageGroup {
         let services = try await ListCursor { try await platform.dispatchServices.list(of: desk.organization, $0) }
             .collect().map(\.record.details)
         var form = call.form
-        var chosen = Self.zones(in: form)
         var name: String?
         if !call.part("user").isEmpty {
             let (id, snapshot): (UserID, Snapshot) = (try call.id("user"), try await database.snapshot())
@@ -81,9 +80,9 @@ struct EngagementPages: PageGroup {
                 throw Problem.notFound()
             }
             name = try await snapshot.disclose(engagement.namedUser).label
-            form.suggest(engagement.skills.joined(separator: ", "), for: "skills")
-            if call.request.isRead { chosen = engagement.zones ?? [] }
+            form = form.editing { Self.suggest(engagement, in: &$0) }
         }
+        let chosen = Self.zones(in: form)
         let needed = Set(services.flatMap(\.skills)).sorted().joined(separator: ", ")
         let hint = "Separate them with commas." + (needed.isEmpty ? "" : " Your services need: \(needed).")
         let zones = Set(services.flatMap { $0.zones.map(\.name) } + chosen).sorted()
@@ -99,10 +98,19 @@ struct EngagementPages: PageGroup {
                     in: form
                 ),
             skills: LabelledField("skills", "Skills", hint: hint, in: form),
-            zones: zip(1..., zones).map { Editor.Zone(field: "zone-\($0)", name: $1, isChosen: chosen.contains($1)) }
+            zones: zones.map { Editor.Zone(field: Self.field(of: $0), name: $0, isChosen: chosen.contains($0)) }
         )
         return .page("dispatch-helper", view, title: view.heading, form: form)
     }
+
+    private static func suggest(_ engagement: Engagement, in form: inout Form) {
+        form.suggest(engagement.skills.joined(separator: ", "), for: "skills")
+        for zone in engagement.zones ?? [] { form.suggest(zone, for: field(of: zone)) }
+        // Two people who each untick a zone may leave none, which means all.
+        form.couple(["zone-*"])
+    }
+
+    private static func field(of zone: String) -> String { "zone-" + zone }
 
     private static func zones(in form: Form) -> [String] { form.names(like: "zone-*").compactMap(form.text).sorted() }
 
@@ -115,17 +123,28 @@ struct EngagementPages: PageGroup {
             }
             return .redirect(desk.path)
         }
-        let (skills, zones) = (try call.read { $0.skills("skills", "Skills") }, Self.zones(in: call.form))
-        try await call.repeating {
-            _ = try await platform.associates.engage(
-                user,
-                in: desk.organization,
-                skills: skills,
-                zones: zones.isEmpty ? nil : zones,
-                by: manager
-            )
+        let organization = desk.organization
+        func engage(_ call: PageCall) async throws -> PageReply {
+            let (skills, zones) = (try call.read { $0.skills("skills", "Skills") }, Self.zones(in: call.form))
+            try await call.repeating {
+                _ = try await platform.associates.engage(
+                    user,
+                    in: organization,
+                    skills: skills,
+                    zones: zones.isEmpty ? nil : zones,
+                    by: manager
+                )
+            }
+            return .redirect(desk.path)
         }
-        return .redirect(desk.path)
+        if call.part("user").isEmpty { return try await engage(call) }
+        let stored: PageCall.StoredFields = { form in
+            guard let engagement = try await database.snapshot().engagement(of: user, in: organization) else {
+                throw Problem.notFound()
+            }
+            Self.suggest(engagement, in: &form)
+        }
+        return try await call.savingChanges(to: stored, engage)
     }
 
     /// Finds the user that a manager has named. An address counts only once it is confirmed: anybody can sign up with

@@ -100,6 +100,14 @@ enum ServiceForm {
         ),
     ]
 
+    private static func rows(of zones: [ServiceZone], in form: Form) -> FormRows {
+        FormRows(zones.map { ($0.name, $0.name) }, fields: ("zone", "zone"), from: 1, in: form)
+    }
+
+    private static func isFilled(_ row: Int, in form: Form) -> Bool {
+        ["zone", "centre", "radius", "surcharge"].contains { form.text("\($0)\(row)") != nil }
+    }
+
     // MARK: Display
 
     struct View: Sendable {
@@ -119,8 +127,8 @@ enum ServiceForm {
         let areRulesOpen: Bool
         let zones: [Zone]
 
-        /// - Parameter zones: The number of zones that the service has.
-        init(_ form: Form, zones: Int) {
+        /// - Parameter sent: The request's form, before the stored values were filled in.
+        init(_ form: Form, zones: [ServiceZone], sent: Form) {
             basics = [
                 LabelledField("name", "Name", hint: "What people ask for, such as “Carry and lift”", in: form),
                 LabelledField("skills", "Skills that helpers need", hint: "Optional, separated by commas", in: form),
@@ -131,9 +139,13 @@ enum ServiceForm {
                 + [LabelledField(tax.name, tax.label, mode: "decimal", in: form)]
             rules = ServiceForm.rules.map { LabelledField($0.name, $0.label, mode: "decimal", in: form) }
             areRulesOpen = rules.contains { $0.error != nil }
-            self.zones = (1...min(zones + 1, MatchingLimits.zones.upperBound)).map { row in
+            let rows = ServiceForm.rows(of: zones, in: sent)
+            let added = rows.others.filter { ServiceForm.isFilled($0, in: form) }
+            let blank =
+                added.isEmpty && zones.count < MatchingLimits.zones.upperBound ? [rows.others.last ?? rows.next] : []
+            self.zones = (rows.stored + added + blank).map { row in
                 Zone(
-                    legend: row <= zones || zones == 0 ? "Zone \(row)" : "Another zone (optional)",
+                    legend: rows.stored.contains(row) || zones.isEmpty ? "Zone \(row)" : "Another zone (optional)",
                     fields: [
                         LabelledField("zone\(row)", "Name of the zone", in: form),
                         LabelledField("centre\(row)", "Centre", hint: "Coordinates, or a link from a map", in: form),
@@ -141,7 +153,7 @@ enum ServiceForm {
                         LabelledField("surcharge\(row)", "Surcharge", hint: "Optional", mode: "decimal", in: form),
                     ],
                     locate: "centre\(row)",
-                    remove: row <= zones ? "remove\(row)" : nil,
+                    remove: rows.stored.contains(row) ? "remove\(row)" : nil,
                     isRemoved: form.isTicked("remove\(row)")
                 )
             }
@@ -149,17 +161,23 @@ enum ServiceForm {
     }
 
     /// Fills the form with a service's values or, for a new service, with the defaults.
-    static func suggest(_ details: DispatchService.Details?, in form: inout Form) {
+    static func suggest(_ details: DispatchService.Details?, in form: inout Form, for sent: Form) {
         form.suggest(details?.terms.currency.code ?? "USD", for: "currency")
         guard let terms = details?.terms ?? Currency("USD").map({ ServiceTerms(currency: $0) }) else { return }
         let amount = { (value: Int64) in value == 0 ? nil : MoneyText.plain(Money(value, terms.currency)) }
         form.suggest(details?.name, for: "name")
         form.suggest(details?.skills.joined(separator: ", "), for: "skills")
-        for fee in fees { form.suggest(amount(terms[keyPath: fee.path]), for: fee.name) }
+        for fee in fees {
+            form.suggest(amount(terms[keyPath: fee.path]), for: fee.name)
+            form.describe(fee.name, label: fee.label)
+            form.couple(["currency", fee.name])
+        }
         for number in [tax] + rules {
             form.suggest(DispatchText.decimal(terms[keyPath: number.path], digits: number.digits), for: number.name)
+            form.describe(number.name, label: number.label)
         }
-        for (row, zone) in zip(1..., details?.zones ?? []) {
+        let zones = details?.zones ?? []
+        for (row, zone) in zip(rows(of: zones, in: sent).stored, zones) {
             form.suggest(zone.name, for: "zone\(row)")
             form.suggest(zone.center.description, for: "centre\(row)")
             form.suggest(DispatchText.decimal(zone.radiusMeters, digits: 3), for: "radius\(row)")
@@ -169,7 +187,7 @@ enum ServiceForm {
 
     // MARK: Reading
 
-    static func read(_ form: inout Form) -> DispatchService.Details {
+    static func read(_ form: inout Form, known: [ServiceZone]) -> DispatchService.Details {
         let name = form.required("name", "Name", .text(MatchingLimits.nameCharacters))
         let skills = form.skills("skills", "Skills")
         var terms = ServiceTerms(currency: form.currency("currency"))
@@ -185,10 +203,8 @@ enum ServiceForm {
                 "Please enter at most \(terms.maximumMinutes), the maximum duration."
             )
         }
-        let rows = (1...MatchingLimits.zones.upperBound).filter { row in
-            !form.isTicked("remove\(row)")
-                && ["zone", "centre", "radius", "surcharge"].contains { form.text("\($0)\(row)") != nil }
-        }
+        let numbers = Self.rows(of: known, in: form)
+        let rows = (numbers.stored + numbers.others).filter { !form.isTicked("remove\($0)") && isFilled($0, in: form) }
         if rows.isEmpty { form.refuse("zone1", "Zone 1", "A service needs at least one zone.") }
         let zones = rows.compactMap { zone($0, in: terms.currency, &form) }
         return DispatchService.Details(name: name, zones: zones, skills: skills, terms: terms)

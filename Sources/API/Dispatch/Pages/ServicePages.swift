@@ -53,8 +53,7 @@ struct ServicePages: DispatchPageGroup {
 
     private struct Editor: Sendable {
         let heading: String
-        /// The version being edited, so that concurrent changes are not silently overwritten.
-        let version: String?
+        let isSaved: Bool
         let commission: String
         let ownsSite: Bool
         let editor: ServiceForm.View
@@ -68,20 +67,20 @@ struct ServicePages: DispatchPageGroup {
         let desk = try await DispatchDesk(.services, call, platform)
         try await database.snapshot().requireMayCreateServices(desk.organization)
         var form = call.form
-        ServiceForm.suggest(nil, in: &form)
+        ServiceForm.suggest(nil, in: &form, for: call.form)
         let view = Editor(
             heading: "New service",
-            version: nil,
+            isSaved: false,
             commission: commission,
             ownsSite: try await database.snapshot().siteCharity() == desk.organization,
-            editor: .init(form, zones: 0)
+            editor: .init(form, zones: [], sent: call.form)
         )
         return .page("dispatch-service", view, title: view.heading, form: form)
     }
 
     @Sendable private func create(_ call: PageCall) async throws -> PageReply {
         let (desk, user) = (try await DispatchDesk(.services, call, platform), try call.user())
-        let details = try call.read(ServiceForm.read)
+        let details = try call.read { ServiceForm.read(&$0, known: []) }
         return try await call.submit(Endpoint.createService.with(desk.organization)) { key in
             try await platform.dispatchServices.create(
                 details,
@@ -99,14 +98,13 @@ struct ServicePages: DispatchPageGroup {
         let desk = try await DispatchDesk(.services, call, platform)
         let stored = try await platform.dispatchServices.service(call.id("service"), in: desk.organization)
         let details = stored.record.details
-        var form = call.form
-        if call.request.isRead { ServiceForm.suggest(details, in: &form) }
+        let form = call.form.editing { ServiceForm.suggest(details, in: &$0, for: call.form) }
         let view = Editor(
             heading: details.name,
-            version: form.text("version") ?? "\(stored.version.rawValue)",
+            isSaved: true,
             commission: commission,
             ownsSite: try await database.snapshot().siteCharity() == desk.organization,
-            editor: .init(form, zones: details.zones.count)
+            editor: .init(form, zones: details.zones, sent: call.form)
         )
         return .page("dispatch-service", view, title: "Edit " + details.name, form: form)
     }
@@ -114,25 +112,22 @@ struct ServicePages: DispatchPageGroup {
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         let (desk, user) = (try await DispatchDesk(.services, call, platform), try call.user())
         let (id, services): (DispatchServiceID, DispatchServices) = (try call.id("service"), platform.dispatchServices)
-        var details = try call.read(ServiceForm.read)
-        // The board has this switch. A concurrent change of it also changes the version.
-        details.isPaused = try await services.service(id, in: desk.organization).record.details.isPaused
-        guard let seen = call.form.text("version").flatMap({ UInt64($0) }) else { throw Problem.preconditionRequired }
-        do {
+        try await call.savingChanges {
+            let stored = try await services.service(id, in: desk.organization)
+            let known = stored.record.details
+            let fill = { (form: inout Form) in ServiceForm.suggest(known, in: &form, for: call.form) }
+            let details = try call.read(over: known, merging: fill) { form in
+                var details = ServiceForm.read(&form, known: known.zones)
+                // The board has this switch.
+                details.isPaused = known.isPaused
+                return details
+            }
+            guard details != known else { return }
             try await call.repeating {
-                _ = try await services.change(id, in: desk.organization, seen: Timestamp(seen), by: user) {
+                _ = try await services.change(id, in: desk.organization, seen: stored.version, by: user) {
                     $0 = details
                 }
             }
-        } catch let error as DomainError where error.kind == .stale {
-            let current = try await services.service(id, in: desk.organization)
-            // Equal details are this form's own, sent twice.
-            guard current.record.details != details else { return .redirect(desk.path) }
-            var form = call.form.withNotice(
-                "Someone else has changed this service. Save again to overwrite their changes"
-            )
-            form.put("\(current.version.rawValue)", for: "version")
-            throw FormRejection(form: form, status: 412)
         }
         return .redirect(desk.path)
     }

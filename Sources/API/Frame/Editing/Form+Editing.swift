@@ -41,6 +41,11 @@ extension Form {
     /// Whether the user has changed a field. In a merged form, that is whether it differs from the stored value.
     package func isChanged(_ name: String) -> Bool { baseline?.matches(text(name), in: name) != true }
 
+    /// The sorted names for which ``isChanged(_:)`` is true, including unticked boxes and fields that are not stored.
+    package var changedNames: [String] {
+        Set(values.keys).union((baseline?.digests ?? [:]).keys).filter(isChanged).sorted()
+    }
+
     /// Returns the form to display: the user's changes, if it was refused, and the stored values in all other fields.
     package func editing(_ fill: (inout Form) -> Void) -> Form {
         var stored = Form(for: .nobody)
@@ -105,7 +110,7 @@ extension Form {
     }
 
     private func conflict(in name: String) -> FieldError {
-        let words = name.map { $0.isUppercase ? " " + $0.lowercased() : $0 == "-" ? " " : String($0) }.joined()
+        let words = name.replacing(#/[A-Z]|\d+/#) { " " + $0.output.lowercased() }
         let saved = mergeRules.texts[name] ?? text(name)
         return FieldError(
             name: name,

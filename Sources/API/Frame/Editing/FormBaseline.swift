@@ -3,7 +3,7 @@ internal import APIPlatform
 
 /// The stored values that a form was showing, as one digest for each field that was not empty.
 ///
-/// It travels in a hidden field, as a query string that `page.js` reads too. It is not signed: by forging it, users can
+/// It travels in a hidden field, as a query string that `drafts.js` reads too. It is not signed: by forging it, users can
 /// only overwrite fields that they may change anyway.
 struct FormBaseline: Equatable, Sendable {
     static let field = "baseline"

@@ -19,6 +19,25 @@ extension PageCall {
         return call
     }
 
+    /// Merges the form, and reads it with `fields`. There is no conflict if that yields the stored value, as when a form
+    /// with `12.5` is sent twice and the record shows `12.50`.
+    package func read<Value: Equatable>(
+        over stored: Value,
+        merging fill: (inout Form) -> Void,
+        _ fields: (inout Form) -> Value
+    ) throws(FormRejection) -> Value {
+        let merged: PageCall
+        do {
+            merged = try merging(fill)
+        } catch {
+            var form = error.form
+            form.faults = []
+            guard fields(&form) == stored, form.faults.isEmpty else { throw error }
+            return stored
+        }
+        return try merged.read(fields)
+    }
+
     /// Runs `save`, which reads a record, merges the form and writes at the version that it has read. Runs it again if
     /// another write came in between.
     package func savingChanges<Value>(_ save: () async throws -> Value) async throws -> Value {

@@ -102,13 +102,9 @@ struct QueryEditorPages: PageGroup {
         let copied = call.query["copy"].flatMap { DefaultReport(rawValue: $0) }
         // Positions refer to the trimmed text, so that is what the field shows.
         if let text = form.text("query") { form.put(text, for: "query") }
-        form.suggest(subject.saved?.record.query ?? copied?.query ?? Self.example, for: "query")
-        form.suggest(subject.saved?.record.name, for: "name")
+        if let saved = subject.saved, preview == nil { form = form.editing { Self.suggest(saved.record, in: &$0) } }
+        form.suggest(copied?.query ?? Self.example, for: "query")
         form.suggestReportZone(try await lookup.zone(of: subject.organization))
-        // After a conflict, saving again overwrites the other change.
-        if let saved = subject.saved, form.text("version") == nil || form.notice == Self.changedMeanwhile {
-            form.put("\(saved.version.rawValue)", for: "version")
-        }
         let warnings = preview?.warnings ?? form.text("query").flatMap { try? QueryPlan($0).warnings } ?? []
         let view = Editor(
             headline: subject.saved?.record.name ?? "New query",
@@ -121,17 +117,24 @@ struct QueryEditorPages: PageGroup {
         return .page("report-editor", view, title: view.headline, form: form)
     }
 
-    private static let changedMeanwhile =
-        "Someone else has changed this query. Save again to overwrite their changes"
+    private static func suggest(_ saved: ReportDefinition, in form: inout Form) {
+        form.suggest(saved.query, for: "query")
+        form.suggest(saved.name, for: "name")
+    }
 
     @Sendable private func submit(_ call: PageCall) async throws -> PageReply {
-        let subject = try await subject(call)
+        try await call.savingChanges { try await submit(call, for: subject(call)) }
+    }
+
+    private func submit(_ sent: PageCall, for subject: Subject) async throws -> PageReply {
+        var call = sent
         let step = call.form.text("step")
         if step == "delete", let saved = subject.saved {
             try await definitions.delete(saved.record.id, by: call.user())
             return .redirect(ReportList.queries.path(subject.organization))
         }
         let isSaving = step == "save" || step == "schedule"
+        if isSaving, let saved = subject.saved { call = try call.merging { Self.suggest(saved.record, in: &$0) } }
         let zone = try await lookup.zone(of: subject.organization)
         let (query, name, options) = try call.read { form in
             (
@@ -191,7 +194,7 @@ struct QueryEditorPages: PageGroup {
         async throws -> PageReply
     {
         let scheduleForm = ReportList.schedules.path(subject.organization) + "/new?report="
-        guard let saved = subject.saved?.record else {
+        guard let stored = subject.saved else {
             let next = thenSchedule ? scheduleForm : "/report-definitions/"
             return try await call.create(.createReportDefinition, "We are saving your query", thenOpen: next) { key in
                 try await definitions.create(
@@ -204,20 +207,10 @@ struct QueryEditorPages: PageGroup {
                 )
             }
         }
-        guard let seen = call.form.text("version").flatMap({ UInt64($0) }) else { throw Problem.preconditionRequired }
-        do {
-            // A double click finds the change made.
-            if (saved.name, saved.query) != (name, query) {
-                _ = try await definitions.change(
-                    saved.id,
-                    name: name,
-                    query: query,
-                    seen: Timestamp(seen),
-                    by: call.user()
-                )
-            }
-        } catch let error as DomainError where error.kind == .stale {
-            throw FormRejection(form: call.form.withNotice(Self.changedMeanwhile), status: 412)
+        let saved = stored.record
+        // A double click finds the change made.
+        if (saved.name, saved.query) != (name, query) {
+            _ = try await definitions.change(saved.id, name: name, query: query, seen: stored.version, by: call.user())
         }
         return .redirect(thenSchedule ? scheduleForm + saved.id.description : "/report-definitions/\(saved.id)?saved")
     }

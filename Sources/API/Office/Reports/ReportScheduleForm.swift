@@ -44,6 +44,7 @@ enum ReportScheduleForm {
         form.suggest(schedule.period.name, for: "period")
         form.suggest(schedule.start.description, for: "start")
         form.suggest(schedule.timeZone, for: "timeZone")
+        form.describe("start", label: startLabel)
         for user in schedule.recipients { form.suggest("yes", for: field(user)) }
         guard let series = try? schedule.series() else { return }
         RecurrencePicker.suggest(series.rule, start: series.start, zone: series.zone, in: &form)
@@ -53,9 +54,6 @@ enum ReportScheduleForm {
     static func explainingErrors(_ call: PageCall, _ change: () async throws -> PageReply) async throws -> PageReply {
         do {
             return try await change()
-        } catch let error as DomainError where error.kind == .stale {
-            let notice = "The schedule has run or was changed. Review your entries and save again"
-            throw FormRejection(form: call.form.withNotice(notice), status: 412)
         } catch let error as DomainError where error.faults.first?.code == "no-occurrence" {
             var form = call.form
             form.refuse("start", startLabel, "This time has passed, and the schedule has no later one.")

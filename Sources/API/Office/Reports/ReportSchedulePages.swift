@@ -170,8 +170,6 @@ struct ReportSchedulePages: PageGroup {
         let periods: [ReportChoice]
         let picker: RecurrencePicker
         let members: [Member]
-        /// The version being edited; nil for a new schedule.
-        let version: String?
         let back: String
     }
 
@@ -192,8 +190,7 @@ struct ReportSchedulePages: PageGroup {
 
     @Sendable private func showEditor(_ call: PageCall) async throws -> PageReply {
         let stored = try await schedules.schedule(call.id("schedule"), for: call.user())
-        var form = call.form
-        if call.request.isRead { ReportScheduleForm.suggest(stored.record, in: &form) }
+        let form = call.form.editing { ReportScheduleForm.suggest(stored.record, in: &$0) }
         return try await editor(of: stored.record.organization, stored, form, call)
     }
 
@@ -223,7 +220,6 @@ struct ReportSchedulePages: PageGroup {
             },
             picker: RecurrencePicker(form),
             members: members,
-            version: stored.map { "\($0.version.rawValue)" },
             back: stored.map { "/report-schedules/\($0.record.id)" } ?? ReportList.schedules.path(organization)
         )
         return .page("report-schedule-editor", view, title: view.headline, form: form)
@@ -242,16 +238,22 @@ struct ReportSchedulePages: PageGroup {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let schedule = try await schedules.schedule(call.id("schedule"), for: call.user()).record
+        try await call.savingChanges {
+            let stored = try await schedules.schedule(call.id("schedule"), for: call.user())
+            return try await save(call.merging { ReportScheduleForm.suggest(stored.record, in: &$0) }, over: stored)
+        }
+    }
+
+    private func save(_ call: PageCall, over stored: Stored<ReportSchedule>) async throws -> PageReply {
+        let schedule = stored.record
         let zone = try await lookup.zone(of: schedule.organization)
         let draft = try call.read { ReportScheduleForm.read(&$0, keeping: schedule.source, defaultZone: zone) }
-        guard let seen = call.form.text("version").flatMap({ UInt64($0) }) else { throw Problem.preconditionRequired }
         var change = ReportSchedules.Change()
         (change.source, change.format, change.period) = (draft.source, draft.format, draft.period)
         (change.start, change.timeZone) = (draft.start, draft.timeZone)
         (change.recurrence, change.recipients) = (.some(draft.recurrence), draft.recipients)
         return try await ReportScheduleForm.explainingErrors(call) {
-            _ = try await schedules.change(schedule.id, change, seen: Timestamp(seen), by: call.user())
+            _ = try await schedules.change(schedule.id, change, seen: stored.version, by: call.user())
             return .redirect("/report-schedules/\(schedule.id)")
         }
     }

@@ -98,10 +98,7 @@ struct SupportAdminPages: PageGroup {
         var form = call.form
         let name = form.text("team") ?? call.query["team"]
         let team = try await allTeams(call).first { $0.name == name }
-        if call.request.isRead, let team {
-            form.put(team.categories.joined(separator: "\n"), for: "categories")
-            for member in team.members { form.put("on", for: "member-\(member)") }
-        }
+        if let team { form = form.editing { Self.suggest(team, in: &$0) } }
         let agents = try await teams.agents(call.actor()).map { agent in
             let field = "member-\(agent.id)"
             let label = "\(agent.profile.name) (\(agent.username))"
@@ -111,6 +108,11 @@ struct SupportAdminPages: PageGroup {
         return .page("console-support-team", view, title: team.map { "Team \($0.name)" } ?? "New team", form: form)
     }
 
+    private static func suggest(_ team: SupportTeam, in form: inout Form) {
+        form.suggest(team.categories.joined(separator: "\n"), for: "categories")
+        for member in team.members { form.suggest("on", for: "member-\(member)") }
+    }
+
     @Sendable private func changeTeam(_ call: PageCall) async throws -> PageReply {
         let actor = try call.actor()
         let existing = call.form.text("team")
@@ -118,6 +120,18 @@ struct SupportAdminPages: PageGroup {
             do { try await teams.delete(existing, actor) } catch let error as DomainError where error == .notFound {}
             return .redirect(Self.path)
         }
+        guard let existing else { return try await saveTeam(call) }
+        let stored: PageCall.StoredFields = { form in
+            guard let team = try await allTeams(call).first(where: { $0.name == existing }) else {
+                throw Problem.notFound()
+            }
+            Self.suggest(team, in: &form)
+        }
+        return try await call.savingChanges(to: stored, saveTeam)
+    }
+
+    private func saveTeam(_ call: PageCall) async throws -> PageReply {
+        let (actor, existing) = (try call.actor(), call.form.text("team"))
         let team = try call.read { form in
             let categories = (form.text("categories") ?? "").split(separator: "\n").map { String($0).trimmed }
             return SupportTeam(

@@ -13,19 +13,18 @@ struct EventForm: Sendable {
     static func read(_ form: inout Form, known: Event? = nil) -> Self {
         let currency = known?.currency ?? form.required("currency", "Currency", .currency)
         var details = known?.details ?? EventDetails(name: "")
-        if known == nil || form.differs("name", from: details.name) {
+        if known == nil || form.isChanged("name") {
             details.name = form.required("name", "Name", .text(1...200))
         }
-        if form.differs("description", from: details.description) {
+        if form.isChanged("description") {
             details.description = form.optional("description", "Description", .text(1...5_000, lines: true))
         }
-        if form.differs("location", from: details.location) {
+        if form.isChanged("location") {
             details.location = form.optional("location", "Location", .text(1...500))
         }
         readTimes(&form, &details)
         // An amount cannot be judged without its currency.
-        let goal = details.goal.map { MoneyText.plain(Money($0, currency)) }
-        if !form.faults.contains(where: { $0.name == "currency" }), form.differs("goal", from: goal) {
+        if !form.faults.contains(where: { $0.name == "currency" }), form.isChanged("goal") {
             details.goal = form.amount("goal", "Goal", in: currency)
         }
         details.capacity = form.number("capacity", "Capacity", 1...EventDetails.greatestCapacity)
@@ -68,6 +67,9 @@ struct EventForm: Sendable {
         form.suggest(LocalTime.text(details.ends, in: details.timeZone), for: "endsAt")
         form.suggest(details.goal.map { MoneyText.plain(Money($0, event.currency)) }, for: "goal")
         form.suggest(details.capacity.map { "\($0)" }, for: "capacity")
+        form.describe("startsAt", label: "Begins")
+        form.describe("endsAt", label: "Ends")
+        form.couple(["timeZone", "startsAt", "endsAt"])
     }
 
     /// The form's values as JSON, for the idempotency fingerprint.
@@ -79,12 +81,5 @@ struct EventForm: Sendable {
             ("goal", details.goal.map { "\($0)" }), ("capacity", details.capacity.map { "\($0)" }),
         ]
         return .object(texts.compactMap { name, text in text.map { .init(name: name, value: .string($0)) } })
-    }
-}
-
-extension Form {
-    /// Returns whether a text field differs from a stored text in more than what browsers and ``text(_:)`` change.
-    func differs(_ name: String, from stored: String?) -> Bool {
-        text(name) != Form(for: .nobody, [name: stored ?? "", "attempt": attempt]).text(name)
     }
 }

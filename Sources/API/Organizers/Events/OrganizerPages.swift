@@ -102,8 +102,6 @@ struct OrganizerPages: PageGroup {
         let organizations: [SelectOption]
         var asksForWhom = false
         var canMove = false
-        /// The version being edited, so that concurrent changes are not silently overwritten.
-        let version: String?
         let currency: String?
         let button: String
         let canEnd: Bool
@@ -120,7 +118,6 @@ struct OrganizerPages: PageGroup {
             headline: "New cause or event",
             organizations: SelectOption.organizations(managed, chosen: form.text("organization")),
             asksForWhom: !isCharity,
-            version: nil,
             currency: nil,
             button: "Create",
             canEnd: false
@@ -162,15 +159,12 @@ struct OrganizerPages: PageGroup {
     // MARK: Editing
 
     @Sendable private func showEditor(_ call: PageCall) async throws -> PageReply {
-        let stored = try await lookup.event(call)
-        let event = stored.record
-        var form = call.form
-        EventForm.suggest(event, in: &form)
+        let event = try await lookup.event(call).record
+        let form = call.form.editing { EventForm.suggest(event, in: &$0) }
         let view = Editor(
             headline: event.details.name,
             organizations: [],
             canMove: await platform.siteIdentity().charity != event.organizationID,
-            version: "\(stored.version.rawValue)",
             currency: event.currency.code,
             button: "Save",
             canEnd: event.status != .cancelled
@@ -179,17 +173,21 @@ struct OrganizerPages: PageGroup {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let stored = try await lookup.event(call)
-        let event = stored.record
-        let changed = try call.read { EventForm.read(&$0, known: event) }
         do {
-            try await lookup.save(changed.details, over: stored, call)
+            return try await call.savingChanges {
+                let stored = try await lookup.event(call)
+                let fill = { (form: inout Form) in EventForm.suggest(stored.record, in: &form) }
+                let details = try call.read(over: stored.record.details, merging: fill) {
+                    EventForm.read(&$0, known: stored.record).details
+                }
+                try await lookup.save(details, over: stored, call)
+                return .redirect("/organize/\(stored.record.id)")
+            }
         } catch let error as DomainError where error.matches(.capacityBelowSold) {
             var form = call.form
             form.refuse("capacity", "Capacity", "More tickets than that are already sold or held.")
             throw FormRejection(form: form, status: 409)
         }
-        return .redirect("/organize/\(event.id)")
     }
 
     // MARK: Closing and cancelling

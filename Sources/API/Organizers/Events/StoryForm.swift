@@ -9,10 +9,10 @@ enum StoryForm {
     /// Returns the event's details with the form's changes.
     static func read(_ form: inout Form, _ event: Event) -> EventDetails {
         var details = event.details
-        if form.differs("story", from: details.story) {
+        if form.isChanged("story") {
             details.story = form.optional("story", "Story", .text(EventDetails.storyCharacters, lines: true))
         }
-        if form.differs("thankYou", from: details.thankYou) {
+        if form.isChanged("thankYou") {
             let rule = TextRule.text(EventDetails.thankYouCharacters, lines: true)
             details.thankYou = form.optional("thankYou", "Thank-you text", rule)
         }
@@ -40,6 +40,8 @@ enum StoryForm {
         form.suggest(event.details.story, for: "story")
         form.suggest(event.details.thankYou, for: "thankYou")
         form.suggest(event.details.slug, for: "slug")
+        form.describe("thankYou", label: "Thank-you text")
+        form.describe("slug", label: "Short link")
         for (name, amount) in zip(amountNames, event.details.suggestedAmounts) {
             form.suggest(MoneyText.plain(Money(amount, event.currency)), for: name)
         }

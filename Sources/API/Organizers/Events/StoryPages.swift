@@ -27,7 +27,6 @@ struct StoryPages: OrganizerPageGroup {
             let field: FormField
         }
 
-        let version: String
         let cover: EventCover
         let limits: String
         let amounts: [Amount]
@@ -37,12 +36,9 @@ struct StoryPages: OrganizerPageGroup {
     }
 
     @Sendable private func showEditor(_ call: PageCall) async throws -> PageReply {
-        let stored = try await lookup.event(call)
-        let event = stored.record
-        var form = call.form
-        StoryForm.suggest(event, in: &form)
+        let event = try await lookup.event(call).record
+        let form = call.form.editing { StoryForm.suggest(event, in: &$0) }
         let view = Editor(
-            version: "\(stored.version.rawValue)",
             cover: EventCover(event),
             limits: "\(FileLink.size(PictureConverter.bytesLimit)) and \(PictureConverter.pixelsLimit / 1_000_000)",
             amounts: StoryForm.amountNames.enumerated().map { index, name in
@@ -61,25 +57,30 @@ struct StoryPages: OrganizerPageGroup {
 
     /// The picture is converted before anything is written, so a refused form changes nothing.
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let stored = try await lookup.event(call)
-        let (event, user) = (stored.record, try call.user())
-        var form = call.form
-        let details = StoryForm.read(&form, event)
+        let (event, user) = (try await lookup.event(call).record, try call.user())
         var picture: NewEventPicture?
         do {
-            if let upload = call.uploads.first, form.faults.isEmpty {
-                try await platform.events.requireMaySetPicture(of: event.id, by: user)
-                picture = try await Self.convert(upload, &form)
+            try await call.savingChanges {
+                let stored = try await lookup.event(call)
+                let fill = { (form: inout Form) in StoryForm.suggest(stored.record, in: &form) }
+                let details = try call.read(over: stored.record.details, merging: fill) {
+                    StoryForm.read(&$0, stored.record)
+                }
+                var form = call.form
+                if picture == nil, let upload = call.uploads.first {
+                    try await platform.events.requireMaySetPicture(of: event.id, by: user)
+                    picture = try await Self.convert(upload, &form)
+                }
+                try form.finish()
+                try await save(details, over: stored, call)
             }
-            try form.finish()
-            try await save(details, over: stored, call)
         } catch let rejection as FormRejection where !call.uploads.isEmpty {
             // A browser cannot refill a file input.
             var form = rejection.form
             if !form.faults.contains(where: { $0.name == "picture" }) { form.put("yes", for: "pictureLost") }
             throw FormRejection(form: form, status: rejection.status)
         }
-        if picture != nil || form.isTicked("removePicture") {
+        if picture != nil || call.form.isTicked("removePicture") {
             try await call.repeating { _ = try await platform.events.setPicture(picture, of: event.id, by: user) }
         }
         return .redirect(event.pagePath)
@@ -154,16 +155,7 @@ struct StoryPages: OrganizerPageGroup {
 extension OrganizerLookup {
     /// Saves an edit form's details. Writes nothing if they are unchanged, so a repeated submission succeeds.
     func save(_ details: EventDetails, over stored: Stored<Event>, _ call: PageCall) async throws {
-        guard let seen = call.form.text("version").flatMap({ UInt64($0) }) else { throw Problem.preconditionRequired }
         guard details != stored.record.details else { return }
-        do {
-            _ = try await platform.events.change(stored.record.id, seen: Timestamp(seen), by: call.user()) { _ in
-                details
-            }
-        } catch let error as DomainError where error.kind == .stale {
-            let message =
-                "Someone else has changed this event. Review your entries and save again"
-            throw FormRejection(form: call.form.withNotice(message), status: 412)
-        }
+        _ = try await platform.events.change(stored.record.id, seen: stored.version, by: call.user()) { _ in details }
     }
 }

@@ -74,6 +74,8 @@ struct OrganizationForm: Sendable {
             ("currency", profile.currency?.code), ("language", profile.language),
         ]
         for (name, value) in values { form.suggest(value, for: name) }
+        for (name, label) in labels { form.describe(name, label: label) }
+        form.couple(["taxYearMonth", "taxYearDay"])
     }
 
     static func months(_ form: Form) -> [Month] {

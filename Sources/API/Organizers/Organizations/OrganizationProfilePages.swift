@@ -72,8 +72,8 @@ struct OrganizationProfilePages: OrganizerPageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let visit = try await OrganizationVisit(call, as: .owner, platform)
         let details = try await platform.profiles.details(of: visit.id)
-        var form = call.form
-        OrganizationForm.suggest(details, try await platform.profiles.bankAccount(of: visit.id, visit.actor), in: &form)
+        let account = try await platform.profiles.bankAccount(of: visit.id, visit.actor)
+        let form = call.form.editing { OrganizationForm.suggest(details, account, in: &$0) }
         let view = View(
             months: OrganizationForm.months(form),
             countries: SelectOption.countries(chosen: form.text("country")),
@@ -89,9 +89,13 @@ struct OrganizationProfilePages: OrganizerPageGroup {
     @Sendable private func save(_ call: PageCall) async throws -> PageReply {
         let visit = try await OrganizationVisit(call, as: .owner, platform)
         guard visit.identity != nil else { throw Problem.notFound() }
-        let input = try call.read(OrganizationForm.read)
-        let logo = try await call.convertedLogo()
-        try await store(input, logo, of: visit.id, call)
+        let stored: PageCall.StoredFields = { [profiles = platform.profiles] form in
+            let account = try await profiles.bankAccount(of: visit.id, visit.actor)
+            OrganizationForm.suggest(try await profiles.details(of: visit.id), account, in: &form)
+        }
+        try await call.savingChanges(to: stored) { call in
+            try await store(call.read(OrganizationForm.read), call.convertedLogo(), of: visit.id, call)
+        }
         await platform.reloadSiteIdentity()
         return .redirect(visit.home + "/profile?saved=1")
     }
@@ -114,12 +118,13 @@ struct OrganizationProfilePages: OrganizerPageGroup {
         }
         try await call.repeating {
             let stored = try await organizations.organization(id, actor)
-            guard stored.record.name != input.name else { return }
+            guard call.form.isChanged("name"), stored.record.name != input.name else { return }
             _ = try await organizations.rename(id, to: input.name, ifVersion: stored.version, actor)
         }
         if logo != nil || call.form.isTicked("removeLogo") {
             try await call.repeating { try await profiles.setLogo(logo, of: id, actor) }
         }
+        guard call.form.isChanged("bankAccount") else { return }
         do {
             try await call.repeating { try await profiles.setBankAccount(input.bankAccount, of: id, actor) }
         } catch let error as DomainError where error.matches(.secondFactorNeeded) || error.matches(.waitingPeriod) {

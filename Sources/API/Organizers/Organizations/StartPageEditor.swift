@@ -28,13 +28,8 @@ struct StartPageEditor: OrganizerPageGroup {
         let visit = try await OrganizationVisit(call, as: .owner, platform)
         guard let identity = visit.identity else { throw Problem.notFound() }
         let page = try await platform.services.database.snapshot().startPage(of: visit.id)
-        var filter = Events.Filter()
-        filter.organizations = [visit.id]
-        let causes = try await platform.events.openCauses(limit: 100, filter)
-        var form = call.form
-        form.suggest(page.headline, for: "headline")
-        form.suggest(page.text, for: "text")
-        form.suggest(page.cause?.description, for: "cause")
+        let causes = try await causes(of: visit.id)
+        let form = call.form.editing { Self.suggest(page, causes, in: &$0) }
         let view = View(
             current: StartPageView(page, of: identity, causes: causes),
             causes: causes.map {
@@ -46,6 +41,20 @@ struct StartPageEditor: OrganizerPageGroup {
         return .page("start-page-editor", view, title: "Home page of " + visit.name, form: form)
     }
 
+    private func causes(of organization: OrganizationID) async throws -> [Event] {
+        var filter = Events.Filter()
+        filter.organizations = [organization]
+        return try await platform.events.openCauses(limit: 100, filter)
+    }
+
+    private static func suggest(_ page: StartPage, _ causes: [Event], in form: inout Form) {
+        form.suggest(page.headline, for: "headline")
+        form.suggest(page.text, for: "text")
+        let cause = causes.first { $0.id == page.cause }
+        form.suggest(cause?.id.description, for: "cause")
+        form.describe("cause", label: "Cause", text: cause?.details.name)
+    }
+
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         // Before a picture is converted, which is expensive.
         let visit = try await OrganizationVisit(call, as: .owner, platform)
@@ -55,7 +64,11 @@ struct StartPageEditor: OrganizerPageGroup {
         } else if call.form.text("step") == "sponsor" {
             try await addSponsor(visit, call)
         } else {
-            try await saveWelcome(visit, call)
+            let stored: PageCall.StoredFields = { form in
+                let page = try await platform.services.database.snapshot().startPage(of: visit.id)
+                Self.suggest(page, try await causes(of: visit.id), in: &form)
+            }
+            try await call.savingChanges(to: stored) { try await saveWelcome(visit, $0) }
         }
         return .redirect(visit.home + "/home-page?saved=1")
     }

@@ -143,8 +143,7 @@ struct TeamPages: PageGroup {
     @Sendable private func showMember(_ call: PageCall) async throws -> PageReply {
         let visit = try await OrganizationVisit(call, as: .member, platform)
         guard let member = try await member(call, visit) else { throw Problem.notFound() }
-        var form = call.form
-        form.suggest(member.membership.role.name, for: "role")
+        let form = call.form.editing { $0.suggest(member.membership.role.name, for: "role") }
         let view = Member(member: MemberRow(member, visit), isOwner: visit.role == .owner)
         return .page("organization-member", view, title: "\(view.member.name) in \(visit.name)", form: form)
     }
@@ -157,8 +156,14 @@ struct TeamPages: PageGroup {
             try await call.repeating { try await organizations.remove(user, from: visit.id, visit.actor) }
             return .redirect(user == visit.actor.user ? "/organize" : visit.home + "/team")
         }
-        let role = try call.read { $0.required("role", "Role", .choice(OrganizationRole.self)) }
-        try await call.repeating { _ = try await organizations.setRole(role, of: user, in: visit.id, visit.actor) }
+        let stored: PageCall.StoredFields = { form in
+            guard let current = try await member(call, visit) else { throw Problem.notFound() }
+            form.suggest(current.membership.role.name, for: "role")
+        }
+        try await call.savingChanges(to: stored) { call in
+            let role = try call.read { $0.required("role", "Role", .choice(OrganizationRole.self)) }
+            try await call.repeating { _ = try await organizations.setRole(role, of: user, in: visit.id, visit.actor) }
+        }
         return .redirect(visit.home + "/team")
     }
 }

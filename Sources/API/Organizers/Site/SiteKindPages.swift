@@ -33,9 +33,7 @@ struct SiteKindPages: PageGroup {
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let site = try await platform.services.database.snapshot().site()
-        var form = call.form
-        form.suggest(site.isCharity ? "charity" : "platform", for: "kind")
-        form.suggest(site.owner?.path, for: "organization")
+        let form = try await call.editing(suggestStored)
         let view = View(
             ownerName: site.owner?.name,
             profile: site.owner.map { "/organizations/\($0.id)/profile" },
@@ -45,7 +43,18 @@ struct SiteKindPages: PageGroup {
         return .page("console-site", view, title: "Site owner", form: form)
     }
 
+    @Sendable private func suggestStored(in form: inout Form) async throws {
+        let site = try await platform.services.database.snapshot().site()
+        form.suggest(site.isCharity ? "charity" : "platform", for: "kind")
+        form.suggest(site.owner?.path, for: "organization")
+        form.couple(["kind", "organization"])
+    }
+
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
+        try await call.savingChanges(to: suggestStored, save)
+    }
+
+    private func save(_ call: PageCall) async throws -> PageReply {
         let (kind, typed) = (call.form.text("kind"), call.form.text("organization"))
         let owner = try await platform.profiles.find(String(typed?.split(separator: "/").last ?? ""))?.id
         try call.read { form in

@@ -59,6 +59,15 @@ struct AttendeeFields: Sendable {
         }
     }
 
+    /// Fills in the form of a single ticket.
+    static func suggest(_ ticket: Ticket, _ questions: TicketQuestions, in form: inout Form) {
+        for question in asked(questions, ticket.type) {
+            let stored = question.id == 0 ? ticket.attendee?.name : ticket.attendee?.answer(to: question)
+            form.suggest(stored, for: name(0, question))
+            form.describe(name(0, question), label: question.label)
+        }
+    }
+
     /// Whether the form had these fields. An unticked checkbox is not sent, so a hidden field says so.
     static func isSubmitted(_ form: Form) -> Bool { form.isTicked("attendees") }
 

@@ -30,18 +30,24 @@ struct BillingPages: PageGroup {
         try await PageScope.host([event], platform)
         let invoice = try await platform.services.database.snapshot()
             .latestInvoice(of: sale.id, from: event.organizationID)
-        let form = call.request.isRead ? Self.suggesting(sale.billing, in: call.form) : call.form
+        let form = call.form.editing { $0 = Self.suggesting(sale.billing, in: $0) }
         return .page("billing", View(id: "\(sale.id)", invoice: invoice?.name), title: tr("Invoice"), form: form)
     }
 
     @Sendable private func save(_ call: PageCall) async throws -> PageReply {
         let id: ReservationID = try call.id("reservation")
-        let details = try call.read(Self.details)
         let sale = try await platform.staffOrders.sale(id, for: call.user()).reservation
         if try sale.isKeptByStaff || sale.holder != call.user() {
             try await Self.requireNote(at: platform.events.event(sale.event).record, call, platform)
         }
-        try await call.repeating { try await platform.staffOrders.setBilling(details, of: id, by: call.user()) }
+        let stored: PageCall.StoredFields = { form in
+            let sale = try await platform.staffOrders.sale(id, for: call.user()).reservation
+            form = Self.suggesting(sale.billing, in: form)
+        }
+        try await call.savingChanges(to: stored) { call in
+            let details = try call.read(Self.details)
+            try await call.repeating { try await platform.staffOrders.setBilling(details, of: id, by: call.user()) }
+        }
         return .redirect("/reservations/\(id)/invoice")
     }
 

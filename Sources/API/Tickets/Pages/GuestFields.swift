@@ -3,9 +3,6 @@ internal import APIKit
 internal import APIPlatform
 
 /// The inputs for one guest in a form with many, for the partial `guest-row-fields`.
-///
-/// A hidden field has a checksum of each value as it was shown. Only what the user has changed is saved, so that two
-/// people can work on the same list.
 struct GuestFields: Sendable {
     struct Input: Sendable {
         let name: String
@@ -28,9 +25,46 @@ struct GuestFields: Sendable {
         var note: String?
         var table: Int64??
         var paddle: Int64??
+
+        fileprivate var texts: [Field] {
+            var fields = [
+                Field(name: "first", label: tr("First name"), stored: name?.first),
+                Field(name: "last", label: tr("Last name"), stored: name?.last),
+            ]
+            if let email { fields.append(Field(name: "email", label: tr("Email"), stored: email)) }
+            fields += questions.map {
+                Field(name: "answer\($0.id)", label: $0.label, stored: attendee?.answer(to: $0), question: $0)
+            }
+            if let note { fields.append(Field(name: "note", label: "Note for staff", stored: note)) }
+            return fields
+        }
+
+        fileprivate var numbers: [Field] {
+            [("table", table), ("paddle", paddle)].compactMap { name, number in
+                number.map { Field(name: name, label: CountText.capital(name), stored: $0?.description) }
+            }
+        }
+
+        /// - Parameter key: Distinguishes the guests of a form.
+        func suggest(_ key: String, in form: inout Form) {
+            // Otherwise a page of an earlier release would overwrite all its rows.
+            form.requireBaseline()
+            for field in texts + numbers {
+                form.suggest(field.stored, for: "guest\(key)-\(field.name)")
+                form.describe("guest\(key)-\(field.name)", label: field.label)
+            }
+        }
+    }
+
+    fileprivate struct Field {
+        let name: String
+        let label: String
+        let stored: String?
+        var question: TicketQuestion?
     }
 
     let prefix: String
+    /// The number of the guest whom the form first showed in this place. Only that guest can be replaced.
     let shown: String
     let inputs: [Input]
     /// The table and the paddle, which only staff can change.
@@ -42,77 +76,64 @@ struct GuestFields: Sendable {
     /// - Parameter key: Distinguishes the guests of a form.
     init(_ key: String, guestNumber: UInt64, _ details: Details, _ form: Form) {
         let prefix = "guest\(key)-"
-        let submitted = form.text(prefix + "shown")
-        var checksums = ["\(guestNumber)"]
-        func input(_ field: String, _ label: String, _ stored: String, _ question: TicketQuestion? = nil) -> Input {
-            checksums.append(Self.checksum(field, stored))
-            let value = submitted == nil ? stored : form.text(prefix + field) ?? ""
-            let kind = question?.kind ?? .text
+        func input(_ field: Field) -> Input {
+            let name = prefix + field.name
+            let value = form.text(name) ?? ""
+            let kind = field.question?.kind ?? .text
             // An answer stays after the organizer has removed its choice.
-            let choices = question?.choices ?? []
+            let choices = field.question?.choices ?? []
             let options = choices + (kind != .choice || value.isEmpty || choices.contains(value) ? [] : [value])
             return Input(
-                name: prefix + field,
-                label: label,
+                name: name,
+                label: field.label,
                 value: value,
-                error: form.faults.first { $0.name == prefix + field }?.detail,
-                kind: kind != .text ? nil : field == "email" ? "email" : "text",
+                error: form.faults.first { $0.name == name }?.detail,
+                kind: kind != .text ? nil : field.name == "email" ? "email" : "text",
                 isCheckbox: kind == .checkbox,
                 isTicked: !value.isEmpty,
                 options: options.map { .init(text: $0, isChosen: $0 == value) }
             )
         }
-        var inputs = [
-            input("first", tr("First name"), details.name?.first ?? ""),
-            input("last", tr("Last name"), details.name?.last ?? ""),
-        ]
-        if let email = details.email { inputs.append(input("email", tr("Email"), email)) }
-        inputs += details.questions.map {
-            input("answer\($0.id)", $0.label, details.attendee?.answer(to: $0) ?? "", $0)
-        }
-        if let note = details.note { inputs.append(input("note", "Note for staff", note)) }
-        numbers = [("table", "Table", details.table), ("paddle", "Paddle", details.paddle)].compactMap {
-            field,
-            label,
-            number in
-            number.map { input(field, label, $0.map { "\($0)" } ?? "") }
-        }
-        (self.prefix, self.inputs) = (prefix, inputs)
-        shown = submitted ?? checksums.joined(separator: " ")
+        self.prefix = prefix
+        inputs = details.texts.map(input)
+        numbers = details.numbers.map(input)
+        shown = form.text(prefix + "shown") ?? "\(guestNumber)"
         isReplaced = form.isTicked(prefix + "replace")
         let hasError = form.faults.contains { $0.name.hasPrefix(prefix) }
-        isTouched = isReplaced || hasError || !Self.changedFields(prefix, form).isEmpty
-    }
-
-    /// FNV-1a of the text as a browser sends it back.
-    private static func checksum(_ field: String, _ text: String) -> String {
-        let hash = text.utf8.reduce(UInt32(0x811C_9DC5)) { ($0 ^ UInt32($1)) &* 0x0100_0193 }
-        return field + "." + (text.isEmpty ? "" : String(hash, radix: 36))
-    }
-
-    private static func changedFields(_ prefix: String, _ form: Form) -> [String] {
-        (form.text(prefix + "shown") ?? "").split(separator: " ").dropFirst().compactMap { shown in
-            let field = String(shown.prefix { $0 != "." })
-            return checksum(field, form.text(prefix + field) ?? "") == shown ? nil : field
-        }
+        let isChanged = (inputs + numbers).contains { form.isChanged($0.name) }
+        isTouched = isReplaced || hasError || isChanged
     }
 
     // MARK: Reading
 
-    /// Returns what the user has changed about one guest; nil if nothing.
-    static func change(_ key: String, of ticket: TicketID, _ form: inout Form) -> GuestChange? {
-        let prefix = "guest\(key)-"
+    /// Returns what the user has changed about each guest, in a merged form. Guests without a change are included.
+    static func changes(
+        of guests: [(key: String, ticket: TicketID, guestNumber: UInt64)],
+        _ form: inout Form
+    ) -> [(key: String, change: GuestChange)] {
+        let changed = form.changedNames
+        return guests.map { key, ticket, guestNumber in
+            let prefix = "guest\(key)-"
+            let fields = changed.filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
+            var change = read(fields, prefix, of: ticket, &form)
+            if form.isTicked(prefix + "replace") { readReplacement(of: guestNumber, prefix, &change, &form) }
+            return (key, change)
+        }
+    }
+
+    private static func read(
+        _ fields: [String],
+        _ prefix: String,
+        of ticket: TicketID,
+        _ form: inout Form
+    ) -> GuestChange {
         var change = GuestChange(ticket)
-        let fields = changedFields(prefix, form)
         for field in fields {
             let name = prefix + field
             // A pasted text may have tabs or several spaces.
             form.put((form.text(name) ?? "").split(whereSeparator: \.isWhitespace).joined(separator: " "), for: name)
             switch field {
-            case "first", "last":
-                let (first, last) = (form.text(prefix + "first"), form.text(prefix + "last"))
-                // A whole name may be typed into the first field.
-                change.name = .some(last.map { GuestName(first: first ?? "", last: $0) } ?? first.map(GuestName.init))
+            case "first", "last": change.name = .some(Self.name(prefix, form))
             case "email": change.email = .some(form.optional(name, tr("Email"), .email))
             case "note": change.note = .some(form.text(name))
             case "table": change.table = .some(form.number(name, "Table", DiningTable.numbers))
@@ -122,17 +143,26 @@ struct GuestFields: Sendable {
                 change.answers.append(.init(question, form.text(name) ?? ""))
             }
         }
-        if form.isTicked(prefix + "replace") {
-            change.replaces = form.text(prefix + "shown").flatMap { UInt64($0.prefix { $0 != " " }) }
-            if change.name == nil, form.text(prefix + "last") != nil {
-                form.refuse(
-                    prefix + "last",
-                    tr("Last name"),
-                    tr("Enter the new guest’s name, or empty both name fields.")
-                )
-            }
-        }
-        return change.isEmpty ? nil : change
+        return change
+    }
+
+    /// A whole name may be typed into the first field.
+    private static func name(_ prefix: String, _ form: Form) -> GuestName? {
+        let (first, last) = (form.text(prefix + "first"), form.text(prefix + "last"))
+        return last.map { GuestName(first: first ?? "", last: $0) } ?? first.map(GuestName.init)
+    }
+
+    private static func readReplacement(
+        of guestNumber: UInt64,
+        _ prefix: String,
+        _ change: inout GuestChange,
+        _ form: inout Form
+    ) {
+        change.replaces = form.text(prefix + "shown").flatMap { UInt64($0.prefix(while: \.isNumber)) }
+        // The service recognizes a repeated form by the name, which the place already has.
+        if change.replaces != guestNumber { change.name = .some(name(prefix, form)) }
+        guard change.name == nil, form.text(prefix + "last") != nil else { return }
+        form.refuse(prefix + "last", tr("Last name"), tr("Enter the new guest’s name, or empty both name fields."))
     }
 
     /// Saves changes, and puts each of the service's errors beside its input.
@@ -149,7 +179,7 @@ struct GuestFields: Sendable {
             try await call.repeating {
                 try await platform.tickets.guests.change(changes.map(\.change), as: editor, by: call.user())
             }
-        } catch let error as DomainError {
+        } catch let error as DomainError where error.kind != .stale {
             var form = call.form.renewed()
             for (index, path, detail) in error.faultsOfGuests where changes.indices.contains(index) {
                 let (key, change) = changes[index]

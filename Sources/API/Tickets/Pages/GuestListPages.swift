@@ -99,11 +99,14 @@ struct GuestListPages: PageGroup {
         )
         let numbers = try await guests.tableNumbers(of: event.id).map { "\($0)" }
         let choices = numbers.isEmpty ? [] : [("none", "Without a seat")] + numbers.map { ($0, "Table \($0)") }
+        let form = call.form.editing {
+            Self.suggest(page.items.filter(\.isChangeable), isOrganizer ? questions : nil, in: &$0)
+        }
         let rows = GuestListParty.Context(
             questions: isOrganizer ? questions : nil,
-            hasSeats: !numbers.isEmpty || page.items.contains { $0.paddle != nil },
+            hasSeats: !numbers.isEmpty || page.items.contains { $0.paddle != nil || $0.ticket.tableNumber != nil },
             clock: EventTimeFormatter(event, platform.services.now),
-            form: call.form
+            form: form
         )
         let view = View(
             event: event.id.description,
@@ -122,8 +125,11 @@ struct GuestListPages: PageGroup {
             more: call.next(page).map { $0 + "&" + call.form.query(Self.kept) }
         )
         let title = "Guests: " + event.details.name
-        return isAtDoor
-            ? .page("guest-list", view, title: title, style: "door") : .page("guest-list", view, title: title)
+        return .page("guest-list", view, title: title, form: form, style: isAtDoor ? "door" : nil)
+    }
+
+    private static func suggest(_ entries: [GuestListEntry], _ questions: TicketQuestions?, in form: inout Form) {
+        for entry in entries { GuestFields.Details(entry, questions).suggest("\(entry.ticket.id)", in: &form) }
     }
 
     /// Reports what the last action has done.
@@ -183,21 +189,47 @@ struct GuestListPages: PageGroup {
         }
     }
 
-    private static func changes(_ form: inout Form) -> [(key: String, change: GuestChange)] {
+    private static func changes(
+        of entries: [GuestListEntry],
+        _ form: inout Form
+    ) -> [(key: String, change: GuestChange)] {
         let (step, selected) = (form.text("step"), selected(form))
         if step != nil, selected.isEmpty { form.refuse("all", "Guests", "Tick at least one guest first.") }
         let table = step == "seat" ? form.requiredNumber("seat", "Seat at table", DiningTable.numbers) : nil
-        return rows(form).compactMap { id in
-            var change = GuestFields.change("\(id)", of: id, &form) ?? GuestChange(id)
-            if let table, selected.contains(id) { change.table = table }
-            return change.isEmpty ? nil : (key: "\(id)", change: change)
+        let guests = entries.map { ("\($0.ticket.id)", $0.ticket.id, $0.ticket.guestNumber) }
+        return GuestFields.changes(of: guests, &form).compactMap { key, typed in
+            var change = typed
+            if let table, selected.contains(change.ticket) { change.table = table }
+            return change.isEmpty ? nil : (key: key, change: change)
+        }
+    }
+
+    /// Reads only the rows that may change, because most submissions just let a guest in.
+    private func saveChanges(at event: Event, _ call: PageCall) async throws -> [(key: String, change: GuestChange)] {
+        let (guests, user) = (platform.tickets.guests, try call.user())
+        let edited = call.form.changedNames.filter { !$0.hasSuffix("-shown") }
+        let seated = call.form.text("step") == "seat" ? Self.selected(call.form) : []
+        let ids = Self.rows(call.form).filter { id in
+            seated.contains(id) || edited.contains { $0.hasPrefix("guest\(id)-") }
+        }
+        if ids.isEmpty { return try call.read { Self.changes(of: [], &$0) } }
+        let isOrganizer = try await Self.isAtDoor(call) ? guests.isOrganizer(user, of: event) : true
+        let questions = isOrganizer ? try await platform.tickets.attendees.questions(of: event.id) : nil
+        let entries = try await guests.entries(ids, of: event.id, for: user)
+        let stored: PageCall.StoredFields = { form in
+            Self.suggest(try await guests.entries(ids, of: event.id, for: user), questions, in: &form)
+        }
+        return try await call.savingChanges(to: stored) { call in
+            let changes = try call.read { Self.changes(of: entries, &$0) }
+            try await GuestFields.save(changes, as: .staff(of: event.id), call, platform)
+            return changes
         }
     }
 
     @Sendable private func act(_ call: PageCall) async throws -> PageReply {
-        let (event, form) = (try await event(call).id, call.form)
-        let changes = try call.read(Self.changes)
-        try await GuestFields.save(changes, as: .staff(of: event), call, platform)
+        let found = try await event(call)
+        let (event, form) = (found.id, call.form)
+        let changes = try await saveChanges(at: found, call)
         var results = changes.isEmpty ? [] : ["saved=\(changes.count)"]
         let paddles = Set(changes.compactMap { $0.change.paddle ?? nil }).sorted().map(String.init)
         if !paddles.isEmpty { results.append("paddles=" + paddles.joined(separator: ",")) }

@@ -70,11 +70,8 @@ struct GuestListParty: Sendable {
             }
         let questions = context.questions?.questions(for: ticket.type) ?? []
         let email = entry.hasOwnAddress ? entry.email : nil
-        var details = GuestFields.Details(name: entry.guestName, questions: questions, attendee: ticket.attendee)
-        if context.questions != nil { (details.email, details.note) = (email ?? "", ticket.note ?? "") }
-        if context.questions != nil, context.hasSeats {
-            (details.table, details.paddle) = (.some(ticket.tableNumber), .some(entry.paddle))
-        }
+        var details = GuestFields.Details(entry, context.questions)
+        if !context.hasSeats { (details.table, details.paddle) = (nil, nil) }
         let buyer = entry.buyerName.flatMap { $0 == entry.name || entry.name == nil ? nil : "bought by \($0)" }
         let lines: [String?] = [
             [entry.typeName, buyer, entry.company].compactMap(\.self).joined(separator: ", "),
@@ -88,7 +85,7 @@ struct GuestListParty: Sendable {
             (entry.mail == .delayed, "Email delayed"),
             (entry.name != nil && zip(questions, answers).contains { $0.isRequired && $1 == nil }, "Answers missing"),
         ]
-        let isChangeable = ticket.isLive || ticket.status == .suspended
+        let isChangeable = entry.isChangeable
         return Row(
             id: "\(ticket.id)",
             who: entry.label,
@@ -104,5 +101,21 @@ struct GuestListParty: Sendable {
             guest: isChangeable
                 ? GuestFields("\(ticket.id)", guestNumber: ticket.guestNumber, details, context.form) : nil
         )
+    }
+}
+
+extension GuestListEntry {
+    var isChangeable: Bool { ticket.isLive || ticket.status == .suspended }
+}
+
+extension GuestFields.Details {
+    /// - Parameter questions: Nil for door staff, who can change only names.
+    init(_ entry: GuestListEntry, _ questions: TicketQuestions?) {
+        let ticket = entry.ticket
+        self.init(name: entry.guestName, attendee: ticket.attendee)
+        guard let questions else { return }
+        self.questions = questions.questions(for: ticket.type)
+        (email, note) = (entry.hasOwnAddress ? entry.email ?? "" : "", ticket.note ?? "")
+        (table, paddle) = (.some(ticket.tableNumber), .some(entry.paddle))
     }
 }

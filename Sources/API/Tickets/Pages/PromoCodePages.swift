@@ -89,8 +89,6 @@ struct PromoCodePages: OrganizerPageGroup {
         let isPercent: Bool
         let currency: String
         let zone: String
-        /// The end as the form first showed it.
-        let shownEnd: String
     }
 
     private func find(_ call: PageCall) async throws -> (Event, PromoCodes.Used) {
@@ -100,25 +98,25 @@ struct PromoCodePages: OrganizerPageGroup {
         return (event, try await platform.tickets.promoCodes.code(text, of: event.id, for: call.user()))
     }
 
+    private static func suggest(_ code: PromoCode, in form: inout Form, at event: Event) {
+        form = PromoCode.fields.without("code").suggesting(code, in: form, at: event)
+    }
+
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let (event, used) = try await find(call)
-        var form = PromoCode.fields.suggesting(used.code, in: call.form, at: event)
-        form.suggest(LocalTime.text(used.code.ends, in: event.pageTimeZone), for: "shownEnd")
+        let form = call.form.editing { Self.suggest(used.code, in: &$0, at: event) }
         let view = Editor(
             row: Row(used, at: platform.services.now),
             isPercent: used.code.percentOff != nil,
             currency: event.currency.code,
-            zone: event.pageTimeZone ?? "UTC",
-            shownEnd: form.text("shownEnd") ?? ""
+            zone: event.pageTimeZone ?? "UTC"
         )
         return .page("promo-code-editor", view, title: "Code \(used.code.code): \(event.details.name)", form: form)
     }
 
     /// Keeps the code's text, its kind of discount, and the terms that only the API can set.
     private func read(_ form: inout Form, _ known: PromoCode, _ event: Event) -> PromoCode {
-        var fields = PromoCode.fields.without("code", known.percentOff == nil ? "percentOff" : "amountOff")
-        // A form that was opened before a colleague ended the code must not revive it.
-        if form.text("endsAt") == form.text("shownEnd") { fields = fields.without("endsAt") }
+        let fields = PromoCode.fields.without("code", known.percentOff == nil ? "percentOff" : "amountOff")
         let code = fields.read(&form, over: known, at: event)
         if let starts = code.starts, let ends = code.ends, ends < starts {
             form.refuse("endsAt", "Valid until", "The code would end before it begins.")
@@ -127,6 +125,14 @@ struct PromoCodePages: OrganizerPageGroup {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
+        let stored: PageCall.StoredFields = { form in
+            let (event, used) = try await find(call)
+            Self.suggest(used.code, in: &form, at: event)
+        }
+        return try await call.savingChanges(to: stored, replace)
+    }
+
+    private func replace(_ call: PageCall) async throws -> PageReply {
         let (event, used) = try await find(call)
         let terms = try call.read { read(&$0, used.code, event) }
         let released = ["code", "percent", "amount", "limit", "budget", "endsAt"]

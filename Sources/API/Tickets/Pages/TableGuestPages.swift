@@ -49,19 +49,15 @@ struct TableGuestPages: PageGroup {
         let event = try await platform.events.event(sale.event).record
         try await PageScope.host([event], platform)
         let questions = try await platform.tickets.attendees.questions(of: event.id)
+        let form = call.form.editing { Self.suggest(places.filter(\.isChangeable), of: sale, questions, in: &$0) }
         let rows = zip(Self.keys(of: places, sale), places).map { key, place in
-            let details = GuestFields.Details(
-                name: place.entry?.attendee.guestName,
-                email: place.entry?.email ?? "",
-                questions: questions.questions(for: place.type),
-                attendee: place.entry?.attendee
-            )
+            let details = Self.details(of: place, questions)
             return View.Row(
                 legend: tr("Guest \(key)"),
                 state: !place.isChangeable
                     ? tr("This guest has arrived.")
                     : place.entry == nil ? tr("This guest’s details are not shown to you.") : nil,
-                guest: place.isChangeable ? GuestFields(key, guestNumber: place.guestNumber, details, call.form) : nil,
+                guest: place.isChangeable ? GuestFields(key, guestNumber: place.guestNumber, details, form) : nil,
                 isNamed: !place.isWithHost || details.name != nil,
                 resend: place.isChangeable && place.entry != nil && !place.isWithHost ? "\(place.ticket)" : nil
             )
@@ -75,7 +71,27 @@ struct TableGuestPages: PageGroup {
             done: call.request.isRead ? call.query["done"].flatMap { done[$0] } : nil,
             back: "/reservations/\(id)"
         )
-        return .page("table-guests", view, title: tr("Name your guests"))
+        return .page("table-guests", view, title: tr("Name your guests"), form: form)
+    }
+
+    private static func details(of place: HostedGuest, _ questions: TicketQuestions) -> GuestFields.Details {
+        GuestFields.Details(
+            name: place.entry?.attendee.guestName,
+            email: place.entry?.email ?? "",
+            questions: questions.questions(for: place.type),
+            attendee: place.entry?.attendee
+        )
+    }
+
+    private static func suggest(
+        _ places: [HostedGuest],
+        of sale: Reservation,
+        _ questions: TicketQuestions,
+        in form: inout Form
+    ) {
+        for (key, place) in zip(keys(of: places, sale), places) {
+            details(of: place, questions).suggest(key, in: &form)
+        }
     }
 
     /// Numbers the places as in the sale, so that a refund between showing and saving shifts nobody.
@@ -83,16 +99,31 @@ struct TableGuestPages: PageGroup {
         places.map { "\((sale.tickets.firstIndex(of: $0.ticket) ?? 0) + 1)" }
     }
 
+    private func saveChanges(
+        of id: ReservationID,
+        _ call: PageCall
+    ) async throws -> [(key: String, change: GuestChange)] {
+        let guests = platform.tickets.guests
+        let places = try await guests.hosted(id, by: call.user())
+        let sale = try await platform.tickets.reservations.reservation(id, for: call.user()).reservation
+        let questions = try await platform.tickets.attendees.questions(of: sale.event)
+        let rows = zip(Self.keys(of: places, sale), places).filter { call.form.isTicked("guest\($0.0)-shown") }
+            .map { (key: $0, ticket: $1.ticket, guestNumber: $1.guestNumber) }
+        let shown = Set(rows.map(\.ticket))
+        let stored: PageCall.StoredFields = { form in
+            let current = try await guests.hosted(id, by: call.user()).filter { shown.contains($0.ticket) }
+            Self.suggest(current, of: sale, questions, in: &form)
+        }
+        return try await call.savingChanges(to: stored) { call in
+            let changes = try call.read { GuestFields.changes(of: rows, &$0) }.filter { !$0.change.isEmpty }
+            try await GuestFields.save(changes, as: .host(of: id), call, platform)
+            return changes
+        }
+    }
+
     @Sendable private func save(_ call: PageCall) async throws -> PageReply {
         let id: ReservationID = try call.id("reservation")
-        let places = try await platform.tickets.guests.hosted(id, by: call.user())
-        let sale = try await platform.tickets.reservations.reservation(id, for: call.user()).reservation
-        let changes = try call.read { form in
-            zip(Self.keys(of: places, sale), places).compactMap { key, place in
-                GuestFields.change(key, of: place.ticket, &form).map { (key: key, change: $0) }
-            }
-        }
-        try await GuestFields.save(changes, as: .host(of: id), call, platform)
+        let changes = try await saveChanges(of: id, call)
         guard let ticket = call.form.text("resend").flatMap({ TicketID($0) }) else {
             return .redirect("/reservations/\(id)/guests?done=saved")
         }

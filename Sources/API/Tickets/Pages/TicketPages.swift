@@ -105,6 +105,7 @@ struct TicketPages: PageGroup {
         let ticket = try await platform.tickets.holders.ticket(call.id("ticket"), for: call.user()).ticket
         let catalog = try await EventCatalog([ticket.event], platform)
         let questions = try await platform.tickets.attendees.questions(of: ticket.event)
+        let form = call.form.editing { AttendeeFields.suggest(ticket, questions, in: &$0) }
         let view = Details(
             eventName: catalog.events[ticket.event]?.details.name ?? "",
             guest: AttendeeFields(
@@ -113,19 +114,25 @@ struct TicketPages: PageGroup {
                 questions,
                 for: ticket.type,
                 ticket.attendee,
-                call.form
+                form
             ),
             back: back(from: ticket, call)
         )
-        return .page("ticket-details", view, title: tr("Name and details"))
+        return .page("ticket-details", view, title: tr("Name and details"), form: form)
     }
 
     @Sendable private func saveDetails(_ call: PageCall) async throws -> PageReply {
         let ticket = try await platform.tickets.holders.ticket(call.id("ticket"), for: call.user()).ticket
         let questions = try await platform.tickets.attendees.questions(of: ticket.event)
-        let attendee = try call.read { AttendeeFields.read(&$0, place: 0, questions, for: ticket.type) }
-        try await call.repeating {
-            try await platform.tickets.attendees.setAttendee(attendee, of: ticket.id, by: call.user())
+        let stored: PageCall.StoredFields = { form in
+            let current = try await platform.tickets.holders.ticket(ticket.id, for: call.user()).ticket
+            AttendeeFields.suggest(current, questions, in: &form)
+        }
+        try await call.savingChanges(to: stored) { call in
+            let attendee = try call.read { AttendeeFields.read(&$0, place: 0, questions, for: ticket.type) }
+            try await call.repeating {
+                try await platform.tickets.attendees.setAttendee(attendee, of: ticket.id, by: call.user())
+            }
         }
         return .redirect(back(from: ticket, call))
     }

@@ -37,11 +37,13 @@ struct TicketQuestionPages: OrganizerPageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
         let types = try await platform.tickets.types.all(of: event.id)
-        var form = call.form
-        if !form.isTicked("id0") {
-            Self.fill(&form, with: try await platform.tickets.attendees.questions(of: event.id))
-        }
-        let rows = (0..<TicketQuestions.limit).filter { form.isTicked("id\($0)") }.map { index in
+        let stored = try await platform.tickets.attendees.questions(of: event.id)
+        let form = call.form.editing { Self.fill(&$0, with: stored, for: call.form) }
+        let numbers = Self.rows(of: stored, in: call.form)
+        let added = numbers.others.filter { form.text("label\($0)") != nil || form.text("choices\($0)") != nil }
+        let blank =
+            added.isEmpty && stored.questions.count < TicketQuestions.limit ? [numbers.others.last ?? numbers.next] : []
+        let rows = (numbers.stored + added + blank).map { index in
             func field(_ stem: String) -> FormField {
                 let name = stem + String(index)
                 let error = form.faults.first { $0.name == name }?.detail
@@ -70,24 +72,43 @@ struct TicketQuestionPages: OrganizerPageGroup {
         return .page("ticket-questions", view, title: "Questions for guests", form: form)
     }
 
-    private static func fill(_ form: inout Form, with stored: TicketQuestions) {
+    private static func rows(of stored: TicketQuestions, in form: Form) -> FormRows {
+        FormRows(stored.questions.map { ("\($0.id)", $0.label) }, fields: ("id", "label"), from: 0, in: form)
+    }
+
+    private static func fill(_ form: inout Form, with stored: TicketQuestions, for sent: Form) {
         if stored.requiresNames { form.put("yes", for: "names") }
-        for (index, question) in stored.questions.enumerated() {
+        for (index, question) in zip(rows(of: stored, in: sent).stored, stored.questions) {
             form.put(String(question.id), for: "id\(index)")
             form.put(question.label, for: "label\(index)")
             form.put(question.kind.name, for: "kind\(index)")
             form.put(question.choices.joined(separator: "\n"), for: "choices\(index)")
             form.put(question.type?.description ?? "", for: "type\(index)")
             if question.isRequired { form.put("yes", for: "required\(index)") }
+            form.describe("label\(index)", label: "Question")
+            form.describe("kind\(index)", label: "Answer type")
+            form.describe("choices\(index)", label: "Answers")
+            form.describe("type\(index)", label: "Applies to", text: question.type.map { _ in "Another ticket type" })
         }
-        form.put("", for: "id\(stored.questions.count)")
     }
 
     @Sendable private func save(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record.id
-        let rows = (0..<TicketQuestions.limit).filter { call.form.text("label\($0)") != nil }
+        let attendees = platform.tickets.attendees
+        let stored: PageCall.StoredFields = { form in
+            Self.fill(&form, with: try await attendees.questions(of: event), for: call.form)
+        }
+        try await call.savingChanges(to: stored) { merged in
+            let numbers = Self.rows(of: try await attendees.questions(of: event), in: merged.form)
+            try await save(numbers.stored + numbers.others, of: event, merged)
+        }
+        return .redirect("/organize/\(event)/questions?saved")
+    }
+
+    private func save(_ numbers: [Int], of event: EventID, _ call: PageCall) async throws {
+        let rows = numbers.filter { call.form.text("label\($0)") != nil }
         let questions = try call.read { form in
-            for index in 0..<TicketQuestions.limit
+            for index in numbers
             where !rows.contains(index) && form.text("id\(index)") == nil && form.text("choices\(index)") != nil {
                 form.refuse("label\(index)", "Question", "Please fill this in.")
             }
@@ -103,14 +124,13 @@ struct TicketQuestionPages: OrganizerPageGroup {
                 // The pointer is /questions/{position}/{member}.
                 let parts = fault.pointer.split(separator: "/")
                 guard parts.count > 2, let position = Int(parts[1]), ["label", "choices"].contains(parts[2]) else {
-                    throw FormRejection(form: form.withNotice("The questions have changed. Please open the page again"))
+                    throw error
                 }
                 let label = parts[2] == "label" ? "Question" : "Answers"
                 form.refuse("\(parts[2])\(rows[position])", label, CountText.capital(fault.detail) + ".")
             }
             throw FormRejection(form: form)
         }
-        return .redirect("/organize/\(event)/questions?saved")
     }
 
     private static func read(_ index: Int, _ form: inout Form) -> TicketQuestion {

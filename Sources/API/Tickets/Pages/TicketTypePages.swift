@@ -56,7 +56,7 @@ struct TicketTypePages: OrganizerPageGroup {
         let headline: String
         let currency: String
         let zone: String
-        let version: String?
+        let isSaved: Bool
         let button: String
     }
 
@@ -86,16 +86,16 @@ struct TicketTypePages: OrganizerPageGroup {
         var form = call.form
         if call.request.isRead { form.suggest("yes", for: "transferable") }
         form.suggest("10", for: "perUser")
-        return page(event, form, "New ticket type", version: nil, button: "Add")
+        return page(event, form, "New ticket type", isSaved: false)
     }
 
-    private func page(_ event: Event, _ form: Form, _ headline: String, version: String?, button: String) -> PageReply {
+    private func page(_ event: Event, _ form: Form, _ headline: String, isSaved: Bool) -> PageReply {
         let view = Editor(
             headline: headline,
             currency: event.currency.code,
             zone: NamedTimeZone(storedOrUTC: event.pageTimeZone).label,
-            version: version,
-            button: button
+            isSaved: isSaved,
+            button: isSaved ? "Save" : "Add"
         )
         return .page("ticket-type-editor", view, title: "\(headline): \(event.details.name)", form: form)
     }
@@ -127,30 +127,32 @@ struct TicketTypePages: OrganizerPageGroup {
         return FormRejection(form: form, status: 409)
     }
 
+    private static func suggest(_ details: TicketTypeDetails, in form: inout Form, at event: Event) {
+        form = TicketTypeInput.changeable.suggesting(TicketTypeInput(details: details), in: form, at: event)
+    }
+
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
         let stored = try await platform.tickets.types.type(call.id("type"), of: event.id)
         let details = stored.record.details
-        var form = TicketTypeInput.changeable.suggesting(TicketTypeInput(details: details), in: call.form, at: event)
+        var form = call.form.editing { Self.suggest(details, in: &$0, at: event) }
         if details.admits > 1 { form.put("\(details.admits)", for: "admits") }
-        return page(event, form, details.name, version: "\(stored.version.rawValue)", button: "Save")
+        return page(event, form, details.name, isSaved: true)
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
-        let known = try await platform.tickets.types.type(call.id("type"), of: event.id).record.details
-        let details = try call.read { read(&$0, event, known: known) }
-        guard let seen = call.form.text("version").flatMap({ UInt64($0) }) else { throw Problem.preconditionRequired }
+        let types = platform.tickets.types
         do {
-            _ = try await platform.tickets.types.change(
-                call.id("type"),
-                of: event.id,
-                seen: Timestamp(seen),
-                by: call.user()
-            ) { _ in details }
-        } catch let error as DomainError where error.kind == .stale {
-            let message = "Someone else has changed this. Review your entries and save again"
-            throw FormRejection(form: call.form.withNotice(message), status: 412)
+            try await call.savingChanges {
+                let stored = try await types.type(call.id("type"), of: event.id)
+                let known = stored.record.details
+                let fill = { (form: inout Form) in Self.suggest(known, in: &form, at: event) }
+                let details = try call.read(over: known, merging: fill) { read(&$0, event, known: known) }
+                _ = try await types.change(stored.record.id, of: event.id, seen: stored.version, by: call.user()) { _ in
+                    details
+                }
+            }
         } catch let error as DomainError where error.matches(.capacityBelowSold) {
             throw Self.tooManyBlocked(call.form)
         }

@@ -107,6 +107,8 @@ package struct Books: Sendable {
                 }
             }
             try errors.finish()
+            // The read makes concurrent changes conflict, which a form's precondition relies on.
+            _ = try await txn.get(BookKeys.codes(of: organization).bytes)
             txn.put(labels, at: BookKeys.codes(of: organization))
             let action = ActivityAction("account-codes-changed", "changed the account codes")
             try await services.recordActivity(action, by: user, for: organization, in: txn)

@@ -41,7 +41,7 @@ import Testing
             #expect(changed.address == dashboard && changed.text.contains("Late supper"), "\(changed.text)")
             // A concurrent change is not silently overwritten.
             let stale = try await browser.send(first, ["name": "Early supper"])
-            #expect(stale.status == 412 && stale.text.contains("Someone else has changed this event."))
+            #expect(stale.status == 409 && stale.text.contains("It now says: Late supper"))
             expect(try await browser.send(stale.form()).text.contains("Early supper"))
         }
     }

@@ -91,7 +91,7 @@ import Testing
             let renamed = try await browser.send(saved, ["name": "Greetings", "step": "save"])
             #expect(renamed.text.contains("The query is saved."))
             let stale = try await browser.send(saved, ["name": "Words", "step": "save"])
-            #expect(stale.status == 412)
+            #expect(stale.status == 409 && stale.text.contains("It now says: Greetings"))
             expect(try await browser.send(stale.form(), ["step": "save"]).status == 200)
             expect(try await browser.send(saved, ["step": "delete"]).status == 409)
             expect(try await browser.send(made.form(), ["step": "delete"]).address == reports + "/schedules")
