@@ -8,4 +8,8 @@ extension ReportsCapability: RightsProvider {
     ]
 
     package static let unconditionalJobs = [Report.lifetimeTimer.kind, ReportFileDeletion.kind]
+
+    package static func rightsSweeps(_ registry: ServiceRegistry) -> [RightsSweep] {
+        [ScheduleHandover(access: registry[ReportSchedules.self].access).sweep]
+    }
 }

@@ -27,7 +27,7 @@ package enum ReportsCapability: NotificationProvider, SettingsProvider {
         RequestSubjectRule(deletable: .reportSchedule, at: ReportKeys.schedule),
     ]
 
-    package static let templates = [Notices.reportReady, Notices.reportFailed]
+    package static let templates = [Notices.reportReady, Notices.reportFailed, Notices.schedulesPaused]
 
     package static let settings: [any AnySetting] = [Setting.reportsRunning, Setting.reportsKeepDays]
 }

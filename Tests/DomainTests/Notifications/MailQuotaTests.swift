@@ -47,6 +47,7 @@ import Testing
             [
                 "organization-security-change",
                 "manager-added", "owner-added", "owner-removed", "role-ended", "webhook-added", "webhook-paused",
+                "report-schedules-paused",
                 "webhook-disabled", "bank-account-changed", "payout-requested", "payout-paid", "payout-stopped",
                 "payment-disputed", "event-hidden", "event-shown", "organization-hidden", "organization-shown",
                 "organizer-approved", "dispatch-service-hidden", "new-gifts", "new-ticket-orders",

@@ -254,6 +254,28 @@ import Testing
         expect(try await scene.schedule(id).owner == world.owner)
     }
 
+    @Test func aLeaversSchedulesWaitForAnOwner() async throws {
+        let scene = try await Scene()
+        let (world, ids, other) = (scene.world, try await [scene.create(), scene.create()], scene.members[0])
+        _ = try await scene.organizations.setRole(.manager, of: other, in: scene.organization, scene.founder)
+        try await scene.organizations.remove(scene.manager, from: scene.organization, scene.founder)
+        try await world.node.workers.drain()
+        for id in ids {
+            let schedule = try await scene.schedule(id)
+            #expect(schedule.pauseReason == .ownerLeft && schedule.owner == world.owner)
+        }
+        let notices = world.outside.mails.map { MailPart($0.message[...]).value("Gala-Notice") }
+        #expect(notices.count { $0 == "report-schedules-paused" } == 1)
+
+        var change = ReportSchedules.Change()
+        change.isActive = true
+        await #expect(throws: DomainError.self) {
+            try await world.schedules.change(ids[0], change, seen: nil, by: other)
+        }
+        try await scene.setActive(true, ids[0])
+        expect(try await scene.schedule(ids[0]).nextAt != nil)
+    }
+
     @Test func fiveFailuresInARowPauseASchedule() async throws {
         let scene = try await Scene()
         // This node cannot print.

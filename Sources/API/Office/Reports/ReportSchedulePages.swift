@@ -81,7 +81,8 @@ struct ReportSchedulePages: PageGroup {
 
     private struct One: Sendable {
         let row: Row
-        let isPaused: Bool
+        let isResumable: Bool
+        let isConfirmable: Bool
         /// Why it has paused itself.
         let warning: String?
         /// The warnings that its reports will have.
@@ -106,7 +107,7 @@ struct ReportSchedulePages: PageGroup {
             .filter { schedule.recipients.contains($0.id) }.map(\.label)
         let warning: String? =
             switch schedule.pauseReason {
-            case .ownerLeft: "Its owner no longer manages the organization. If you resume it, you become its owner."
+            case .ownerLeft: "Its author no longer manages the organization. An owner has to confirm its recipients."
             case .failing: "\(ReportLimits.failures) reports in a row have failed. Open the latest to see why."
             case .hidden: "The organization was hidden by an admin. Resume the schedule once it is shown again."
             case .requested, nil: nil
@@ -114,7 +115,8 @@ struct ReportSchedulePages: PageGroup {
         try await lookup.enter(schedule.organization, call)
         let view = One(
             row: Row(schedule, saved, now: now),
-            isPaused: schedule.pauseReason != nil,
+            isResumable: schedule.pauseReason != nil && schedule.pauseReason != .ownerLeft,
+            isConfirmable: schedule.pauseReason == .ownerLeft,
             warning: warning,
             warnings: schedule.warnings(among: saved).map(\.detail),
             covers: Self.coverage(of: schedule.period),
@@ -148,6 +150,8 @@ struct ReportSchedulePages: PageGroup {
         change.isActive = step == "resume"
         do {
             try await call.repeating { _ = try await schedules.change(schedule.id, change, seen: nil, by: call.user()) }
+        } catch let error as DomainError where error.code == DomainError.forbidden.code {
+            throw FormRejection(form: call.form.withNotice("Ask an owner to confirm the recipients"), status: 403)
         } catch let error as DomainError where error.kind == .invalid {
             throw FormRejection(
                 form: call.form.withNotice("Its last date has passed. Change its dates, then resume it")

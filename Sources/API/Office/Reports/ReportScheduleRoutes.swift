@@ -62,7 +62,10 @@ struct ReportScheduleRoutes: RouteGroup {
             Route(
                 .patch(path),
                 "Changes, pauses or resumes a schedule.",
-                details: "The caller becomes its owner. Occurrences that passed during a pause get no report.",
+                details: """
+                    The caller becomes its owner. Occurrences that passed during a pause get no report. After \
+                    `owner-left`, only an owner of the organization can resume it.
+                    """,
                 for: .users(foreign: 404),
                 hasVersion: true,
                 bodyBytesLimit: QuerySchemas.bodyBytesLimit,

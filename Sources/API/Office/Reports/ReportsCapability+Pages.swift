@@ -35,6 +35,7 @@ extension Menu {
 
 extension ReportsCapability: NoticeLinkProvider {
     static func link(to subject: NoticeSubject, kind: String) -> String? {
-        subject.type == "report" ? "/reports/\(subject.id)" : nil
+        if subject.type == "report-schedules" { return "/reports/of/\(subject.id)/schedules" }
+        return subject.type == "report" ? "/reports/\(subject.id)" : nil
     }
 }

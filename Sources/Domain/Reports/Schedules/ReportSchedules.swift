@@ -127,7 +127,7 @@ package struct ReportSchedules: Sendable {
     /// Changes, pauses or resumes a schedule, and makes the user its owner. Slots that passed during a pause are skipped.
     ///
     /// - Parameter version: The version that the user last read, or nil for any.
-    /// - Throws: `QueryError`; ``DomainError`` `not-found`, `precondition-failed`, `invalid` or
+    /// - Throws: `QueryError`; ``DomainError`` `not-found`, `forbidden`, `precondition-failed`, `invalid` or
     ///   `unsupported-recurrence`; or ``TransactionError``.
     package func change(
         _ id: ReportScheduleID,
@@ -141,6 +141,9 @@ package struct ReportSchedules: Sendable {
             var schedule = found.record
             try await apply(change, to: &schedule, in: txn)
             if schedule == found.record { return (schedule, found.version) }
+            if found.record.pauseReason == .ownerLeft, schedule.pauseReason == nil {
+                try await ScheduleHandover.requireOwner(user, toResume: schedule, in: txn)
+            }
             var paused = found.record
             paused.pause(.requested)
             if schedule != paused {

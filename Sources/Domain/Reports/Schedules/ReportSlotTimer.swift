@@ -67,7 +67,9 @@ struct ReportSlotTimer: Job {
                 ) {
                     try await job.run(&schedule, as: id, reports, in: txn)
                 } else {
-                    schedule.pause(.ownerLeft)
+                    // A block starts no handover, because it may be lifted before the next slot.
+                    let handover = ScheduleHandover(access: reports.access)
+                    return try await handover.run(from: old.owner, of: old.organization, in: txn)
                 }
                 try await txn.save(schedule, replacing: old)
                 try await txn.scheduleRecheck(of: schedule)
