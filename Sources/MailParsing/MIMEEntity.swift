@@ -52,6 +52,17 @@ struct MIMEEntity {
         return String(String(cString: text).withoutOuterSpace)
     }
 
+    /// Returns all fields of a name, not decoded.
+    func headers(_ name: String) -> [String] {
+        let (list, name) = (g_mime_object_get_header_list(object), name.lowercased())
+        return (0..<g_mime_header_list_get_count(list)).compactMap { index in
+            guard let field = g_mime_header_list_get_header_at(list, index), let label = g_mime_header_get_name(field),
+                String(cString: label).lowercased() == name, let value = g_mime_header_get_raw_value(field)
+            else { return nil }
+            return String(String(cString: value).withoutOuterSpace)
+        }
+    }
+
     /// Returns an unfolded field if GMime would decode only a part of it as it is.
     private func repairedHeader(_ name: String) -> [UInt8]? {
         rawHeader(name).flatMap {

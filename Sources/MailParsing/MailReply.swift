@@ -32,17 +32,21 @@ extension MailReply {
 
     /// Returns the first line of a copied header, including the rule above it.
     private static func copiedHeader(in lines: [Substring]) -> Int? {
-        let start = lines.indices.first { index in
-            fromLabels.contains(label(of: lines[index]))
-                && lines[(index + 1)...].prefix(5).contains { dateLabels.contains(label(of: $0)) }
-        }
-        guard let start else { return nil }
+        lines.indices.first { isCopiedHeader(at: $0, in: lines) }.map { includingRule(above: $0, in: lines) }
+    }
+
+    static func isCopiedHeader(at index: Int, in lines: [Substring]) -> Bool {
+        fromLabels.contains(label(of: lines[index]))
+            && lines[(index + 1)...].prefix(5).contains { dateLabels.contains(label(of: $0)) }
+    }
+
+    static func includingRule(above start: Int, in lines: [Substring]) -> Int {
         guard let above = lines[..<start].lastIndex(where: { !$0.isEmpty }) else { return start }
         let rule = lines[above].withoutOuterSpace
         return rule.hasPrefix("____") || rule.hasPrefix("---") ? above : start
     }
 
-    private static func label(of line: Substring) -> String {
+    static func label(of line: Substring) -> String {
         let beginning = line.prefix(24)
         guard let colon = beginning.firstIndex(where: { $0 == ":" || $0 == "：" }) else { return "" }
         return beginning[..<colon].filter { $0 != "*" }.withoutOuterSpace.lowercased()
@@ -65,7 +69,7 @@ extension MailReply {
     }
 
     /// Returns the first line of an attribution such as "On Monday, Gala wrote:".
-    private static func attribution(endingAt end: Int, in lines: [Substring]) -> Int? {
+    static func attribution(endingAt end: Int, in lines: [Substring]) -> Int? {
         guard endsInColon(lines[end]) else { return nil }
         // Gmail wraps a long attribution, at most twice.
         let paragraph = (max(0, end - 2)...end).reversed().prefix { !lines[$0].isEmpty }
@@ -79,7 +83,7 @@ extension MailReply {
 
     private static func endsInColon(_ line: Substring) -> Bool { line.last == ":" || line.last == "：" }
 
-    private static func isForwardMark(_ line: Substring) -> Bool {
+    static func isForwardMark(_ line: Substring) -> Bool {
         guard line.hasPrefix("--") || line.last == ":", line.first != ">", line.utf8.count < 80 else { return false }
         let text = line.lowercased()
         return forwardMarks.contains { text.contains($0) }

@@ -39,12 +39,17 @@ package struct ParsedMail: Sendable {
     package var isReport = false
     /// Sent by a program, as an out-of-office reply or a newsletter is.
     package var isAutomatic = false
+    /// A mailbox rule has passed it on and marked it as automatic, so the header no longer tells who wrote it.
+    package var isRedirected = false
     /// One of Gala's own notifications, which was forwarded back to it.
     package var isNotification = false
     /// The sender asks for no automatic replies, or its address takes none.
     package var refusesReplies = false
     /// A receiving server has marked it as spam, or its sender as forged.
     package var isSuspect = false
+    package var isSpam = false
+    /// The first language in `Content-Language`, in lowercase and without its region.
+    package var language: String?
 }
 
 extension ParsedMail {
@@ -84,6 +89,8 @@ extension ParsedMail {
         let origin = MailOrigin(root, from: from?.address ?? "")
         (isReport, isAutomatic) = (origin.isReport, origin.isAutomatic)
         (refusesReplies, isSuspect) = (origin.refusesReplies, origin.isSuspect)
+        (isRedirected, isSpam) = (origin.isRedirected, origin.isSpam)
+        language = root.header("Content-Language")?.prefix(while: \.isLetter).lowercased()
     }
 }
 

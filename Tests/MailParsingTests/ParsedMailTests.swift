@@ -156,7 +156,7 @@ import Testing
     // MARK: Programs
 
     @Test func recognizesAutomaticMailAndReports() throws {
-        for name in ["gmail-vacation", "outlook-out-of-office"] {
+        for name in ["gmail-vacation", "icloud-vacation", "outlook-out-of-office"] {
             let mail = ParsedMail(try Self.fixture(name))
             #expect(mail.isAutomatic && !mail.isReport, "\(name)")
         }
@@ -167,6 +167,19 @@ import Testing
         #expect(!listed.isAutomatic && listed.refusesReplies && !Self.mail().refusesReplies)
         #expect(Self.mail("Authentication-Results: mx.example.org; dmarc=fail").isSuspect)
         #expect(!Self.mail("Authentication-Results: mx.example.org; spf=fail; dmarc=pass").isSuspect)
+    }
+
+    @Test func aMailboxRuleHidesNoOtherSignOfAProgram() {
+        let rule =
+            "Resent-From: help@example.org\nAuto-Submitted: auto-generated\nX-MS-Exchange-Inbox-Rules-Loop: help@example.org"
+        let person = Self.mail(rule)
+        #expect(person.isRedirected && !person.isAutomatic && person.refusesReplies)
+        for sign in [
+            "Auto-Submitted: auto-replied", "X-MS-Exchange-Inbox-Rules-Loop: Ada@example.org",
+            "Subject: Réponse automatique : Reçu", "X-Apple-Action: VACATION", "Return-Path: <>",
+        ] {
+            #expect(Self.mail(rule + "\n" + sign).isAutomatic, "\(sign)")
+        }
     }
 
     // MARK: Malformed mail

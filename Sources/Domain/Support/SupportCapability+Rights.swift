@@ -11,4 +11,8 @@ extension SupportCapability: RightsProvider {
         SupportCase.timer.kind, SupportMergeIndexing.kind, SupportRenameIndexing.kind, SupportRequesterIndexing.kind,
         SupportCaseErasure.kind, SupportMailFailure.kind,
     ]
+
+    package static func rightsSweeps(_ registry: ServiceRegistry) -> [RightsSweep] {
+        [SupportHandover.sweep(registry[SupportCases.self].settings)]
+    }
 }

@@ -1,6 +1,7 @@
 internal import DomainAttachments
 internal import DomainConfiguration
 internal import DomainCore
+internal import DomainNotifications
 internal import KVStore
 
 /// Changes one case in one transaction. It is the only writer of cases, and keeps the history, the clocks and the
@@ -19,6 +20,8 @@ struct SupportCaseEditor {
     private let originalThread: SupportThread
     private let settings: ClusterSettings
     private let txn: Transaction
+    /// A closed case keeps the name of a former agent, until it is reopened.
+    private var hasFormerAssignee = false
 
     /// - Parameter earliest: A lower bound for the time of the change, because clocks of nodes differ.
     init(
@@ -32,6 +35,9 @@ struct SupportCaseEditor {
         }
         let now = try await txn.now()
         self.init(found, original: found, thread, settings, at: max(now, earliest ?? now), txn)
+        if found.status == .closed, let assignee = found.assignee {
+            hasFormerAssignee = try await txn.isFormerAgent(assignee)
+        }
     }
 
     init(new: SupportCase, _ settings: ClusterSettings, in txn: Transaction) {
@@ -69,10 +75,12 @@ struct SupportCaseEditor {
         keepsStatus: Bool = false
     ) throws {
         if event == .noted { return try append(event, by: actor, [subject].compactMap { $0 }) }
+        let next = keepsStatus ? nil : SupportCase.status(after: event, from: current.status)
+        if hasFormerAssignee, next?.isActive == true, current.assignee == original?.assignee { current.assignee = nil }
         let changes = changesSinceLastEntry + [subject].compactMap { $0 }
         // A target that passed before this change counts as missed, even if the timer has not run yet.
         try recordMisses()
-        if !keepsStatus, let next = SupportCase.status(after: event, from: current.status) { enter(next) }
+        if let next { enter(next) }
         current.updatedAt = now
         updateClocks()
         try append(event, by: actor, changes)
@@ -171,6 +179,7 @@ struct SupportCaseEditor {
         try await txn.index(SupportSearchText(message, in: current), isNew: true)
         if kind == .note { thread.internalCount += 1 } else { thread.visibleCount += 1 }
         if let mailID = draft.mailID, kind == .request, !draft.isAutomatic { thread.mailID = mailID }
+        if original == nil, draft.language != .english, txn.level >= .heldAnswers { thread.language = draft.language }
 
         let colleague = kind == .request && draft.author != current.requester ? draft.author.user : nil
         if let colleague, current.organization != nil { follow([colleague]) }

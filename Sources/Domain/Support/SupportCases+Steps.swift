@@ -35,6 +35,10 @@ extension SupportCases {
         try await requests.run(key, .init(.changedSupportCase, id)) { txn in
             let (found, role) = try await find(id, for: actor, txn)
             var editor = try await SupportCaseEditor(found.record, settings, in: txn)
+            // The handover of a former agent's cases may not have reached this one.
+            if step == .claim, let assignee = found.record.assignee, try await txn.isFormerAgent(assignee) {
+                editor.current.assignee = nil
+            }
             if try editor.take(step, by: actor.user, as: role) {
                 try editor.announce(step.news, by: actor.user, to: .everybody)
                 try await editor.save()
@@ -57,21 +61,22 @@ extension SupportCases {
 
     /// Applies an agent's update. A new category also moves the case to its team, unless the update names one.
     ///
+    /// - Parameter version: The version that the agent last read, or nil for any.
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `precondition-failed`, `invalid`, `illegal-transition`), or
     ///   a store error.
     package func edit(
         _ id: SupportCaseID,
         _ edit: Edit,
-        seen version: Timestamp,
+        seen version: Timestamp?,
         by actor: Actor
     ) async throws -> Stored<SupportCase> {
-        let committed = try await services.database.transact { txn -> (SupportCase, isChanged: Bool) in
+        let committed = try await services.database.transact { txn -> (SupportCase, unchangedSince: Timestamp?) in
             let (found, role) = try await find(id, for: actor, txn)
             guard role == .agent else { throw DomainError.forbidden }
-            guard found.version == version else { throw DomainError.stale }
+            guard found.version == version ?? found.version else { throw DomainError.stale }
             guard found.record.status != .archived else { throw found.record.illegalTransition }
             let edited = try await applying(edit, to: found.record, by: actor, txn)
-            if edited == found.record { return (edited, false) }
+            if edited == found.record { return (edited, found.version) }
             var editor = try await SupportCaseEditor(found.record, settings, in: txn)
             editor.current = edited
             try editor.record(.edited, by: actor.user, keepsStatus: edited.assignee == nil)
@@ -79,9 +84,9 @@ extension SupportCases {
             let isAssigned = edited.assignee != nil && edited.assignee != found.record.assignee
             try editor.announce(isAssigned ? .assigned : .edited, by: actor.user, to: isTaken ? .everybody : .agents)
             try await editor.save()
-            return (editor.current, true)
+            return (editor.current, nil)
         }
-        return Stored(committed.value.0, version: committed.value.isChanged ? committed.timestamp : version)
+        return Stored(committed.value.0, version: committed.value.unchangedSince ?? committed.timestamp)
     }
 
     private func applying(
@@ -121,7 +126,7 @@ extension SupportCases {
 
     // MARK: Merging
 
-    /// Closes a case and continues it in another.
+    /// Closes a case and continues it in another, which returns to the queue if it had left it.
     ///
     /// - Parameter changesRequester: Whether the case may pass to the other's requester. The case of an address passes
     ///   to the user who has confirmed it even without this.
@@ -165,6 +170,10 @@ extension SupportCases {
             target.current.addCorrespondents(source.current.correspondents.reversed())
             target.follow(source.thread.followers)
             try target.record(.absorbed, by: actor.user, about: .init("caseId", id.description))
+            if other.status == .closed || other.status == .pending && found.status != .pending {
+                try target.record(.reopened, by: actor.user)
+                try target.announce(.reopened, by: actor.user, to: .agents)
+            }
             try await target.save()
             try await SupportMergeIndexing.start(id, into: target.current, in: txn)
             return answer(source.current)

@@ -164,6 +164,10 @@ package final class SupportCases: Sendable {
             if post.isInternal, role != .agent { throw DomainError.forbidden }
             var editor = try await SupportCaseEditor(found, settings, in: txn)
             let kind: SupportMessage.Kind = role == .requester ? .request : post.isInternal ? .note : .answer
+            // Only an open case can wait.
+            if post.then == .wait, role == .agent, found.status == .closed || found.status == .new && kind == .note {
+                _ = try editor.take(found.status == .new ? .claim : .reopen, by: actor.user, as: role)
+            }
             var message = try await add(draft, as: kind, &editor)
             if kind == .answer, try await isMailBlocked(in: found, txn) { message.mailFate = .blocked }
             if let step = post.then, try editor.take(step, by: actor.user, as: role), kind == .note {
@@ -213,7 +217,8 @@ package final class SupportCases: Sendable {
             try editor.record(.replied, by: author, about: subject, keepsStatus: draft.isAutomatic)
             // Notifying nobody of automatic mail ends a loop between two machines.
             if draft.isAutomatic { break }
-            try editor.announce(.message, by: author, to: author == nil ? .agents : .everybody, message: message)
+            let audience: SupportFact.Audience = author == nil || draft.isRedirected ? .agents : .everybody
+            try editor.announce(.message, by: author, to: audience, message: message)
         }
         return message
     }

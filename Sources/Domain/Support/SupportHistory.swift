@@ -1,4 +1,5 @@
 package import DomainCore
+internal import DomainNotifications
 
 /// One change of a case. Entries are only ever appended, and only agents read them.
 package struct SupportHistoryEntry: Record, Hashable {
@@ -80,6 +81,8 @@ struct SupportThread: Record, Hashable {
     var mailID: String?
     /// The position of the latest visible message.
     var visiblePosition: UInt64 = 0
+    /// The language of a requester without an account, unless it is English.
+    var language: Language?
     var unknownFields = UnknownFields()
 
     init() {}
@@ -91,6 +94,7 @@ struct SupportThread: Record, Hashable {
         followers = try reader.numbers(4).map { UserID($0) }
         mailID = try reader.text(ifPresent: 5)
         visiblePosition = try reader.number(ifPresent: 6) ?? 0
+        language = try reader.text(ifPresent: 7).flatMap { Language(rawValue: $0) }
     }
 
     func write(to writer: inout RecordWriter) {
@@ -100,5 +104,6 @@ struct SupportThread: Record, Hashable {
         writer.numbers(4, followers.map(\.rawValue))
         writer.text(5, mailID)
         writer.number(6, visiblePosition)
+        writer.text(7, language?.rawValue)
     }
 }

@@ -17,6 +17,9 @@ package struct SupportMessageDraft: Sendable {
     package var attachments: [AttachmentID] = []
     /// Whether a machine wrote it. Such a message reopens nothing and is not acknowledged.
     package var isAutomatic = false
+    /// See ``InboundMessage/isRedirected``.
+    var isRedirected = false
+    var language: Language?
     /// Whether a case that this message opens is acknowledged by mail.
     package var sendsMail = true
     /// The `Message-ID` of the mail that it came in, so that answers join the sender's thread.

@@ -10,6 +10,8 @@ enum SupportNotices {
 
     /// The `news` that acknowledges a mail. Otherwise it is the name of a ``SupportFact/News``.
     static let received = "received"
+    /// The `news` that tells an agent that their reply waits among the held mail.
+    static let held = "held"
 
     static let all = [created, message, changed, overdue]
 
@@ -17,7 +19,7 @@ enum SupportNotices {
     ///   - mailNumber: A new id, for the `Message-ID`. The fact's sequence would reveal internal messages.
     ///   - takesReplies: Whether the cluster reads inbound mail.
     static func facts(
-        _ fact: SupportFact,
+        _ message: SupportMessageLocator?,
         news: String,
         number: UInt64,
         mailNumber: UInt64,
@@ -26,7 +28,7 @@ enum SupportNotices {
         let texts: [(String, String?)] = [
             ("news", news), ("number", String(number)), ("mailNumber", String(mailNumber)),
             ("replies", takesReplies ? nil : "off"),
-            ("messageKey", fact.message.map { "\($0.position) \($0.id) \($0.isInternal)" }),
+            ("messageKey", message.map { "\($0.position) \($0.id) \($0.isInternal)" }),
         ]
         return texts.compactMap { name, text in text.map { NoticeArgument(name, .text($0)) } }
     }
@@ -91,6 +93,10 @@ enum SupportNotices {
                 "An answer was not delivered", "Eine Antwort wurde nicht zugestellt",
                 "No se ha entregado una respuesta",
                 "Une réponse n’a pas été remise",
+            ],
+            held: [
+                "Your reply was held", "Ihre Antwort wurde zurückgehalten", "Se ha retenido su respuesta",
+                "Votre réponse a été retenue",
             ],
             "merged": [
                 "The case continues in another case", "Der Fall wird in einem anderen Fall fortgesetzt",

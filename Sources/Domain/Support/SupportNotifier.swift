@@ -35,7 +35,7 @@ struct SupportNotifier: Sendable {
         let takesReplies = cases.settings[.supportInbound]
         let facts = {
             SupportNotices.facts(
-                fact,
+                fact.message,
                 news: $0,
                 number: found.number,
                 mailNumber: mailNumber,
@@ -45,11 +45,13 @@ struct SupportNotifier: Sendable {
         if fact.audience != .agents {
             users += try await requesters(for: fact, found, run.snapshot)
             if let address = try await address(for: fact, found, run.snapshot) {
+                let thread = try await run.snapshot.record(SupportThread.self, at: SupportKeys.thread(of: found.id))
                 let mail = AddressMail(
                     to: address,
                     notice: notice,
                     subject: about,
                     facts: facts(fact.news == .created ? SupportNotices.received : "\(fact.news)"),
+                    language: thread?.record.language ?? .english,
                     // Only an agent's own words are exempt from the limit, because anybody can forge a sender.
                     isLimited: fact.news != .message,
                     cause: fact.news == .message ? .staff : .visitor,

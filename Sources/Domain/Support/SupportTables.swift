@@ -225,9 +225,10 @@ extension SupportCapability {
     ]
 
     package static let backfillScans = [
+        SupportHandover.scan,
         BackfillScan(.supportWords, over: SupportCase.table) { rows, _, database in
             for row in rows { try await SupportIndexer(database).backfill(ScannedEntry(row).record()) }
-        }
+        },
     ]
 
     private static func messages(_ table: Table, _ name: String) -> TableDeclaration {

@@ -2,8 +2,11 @@
 
 import base64
 
+import pytest
+from harness import ROOT
+
 from .sample import HOSTILE, LONG, Person
-from .steps import PHONE
+from .steps import PHONE, mails_to
 
 CASES = "/v1/support/cases"
 PHOTO = base64.b64decode(
@@ -125,3 +128,58 @@ def test_support_works_without_a_script(scene):
         pat.sees("What does it show?")
         pat.press("Close the case")
         pat.sees("Closed", "How did we do?")
+
+
+def guide(label):
+    """Returns the label of a control, which the guide must name."""
+    text = " ".join((ROOT / "docs/organizers/support.md").read_text().split())
+    assert f"**{label}**" in text, f"the guide does not name “{label}”"
+    return label
+
+
+def ask(visitor, address, subject):
+    """Returns the number of the new case."""
+    open_support(visitor)
+    visitor.page.get_by_label("Your email address").fill(address)
+    visitor.page.get_by_label("Subject").fill(subject)
+    visitor.page.get_by_label("What happened").fill(f"About: {subject}")
+    visitor.press("Send")
+    visitor.page.wait_for_url("**/support/ask?case=*")
+    return visitor.page.url.rsplit("=", 1)[1]
+
+
+@pytest.mark.parametrize("width", [PHONE, 1280])
+def test_a_question_is_answered_merged_and_reopened(scene, hana, width):
+    """An agent follows the guide. The merge reopens the answered case, and so does the button after it was closed."""
+    address, first, second = f"kim{width}@example.org", f"My receipt {width}", f"Still missing {width}"
+    with scene.visitor(None, width=width) as kim, scene.visitor(hana, width=width) as agent:
+        number = ask(kim, address, first)
+        open_support(agent)
+        agent.follow(first)
+        agent.page.get_by_label(guide("Your message")).fill("It is on its way.")
+        agent.page.get_by_label("Priority").select_option("high")
+        agent.press(guide("Save without sending"))
+        scene.inspect(agent, "a case with a draft")
+        agent.page.get_by_label(guide("Then")).select_option(label=guide("Close the case"))
+        agent.press(guide("Send"), exact=True)
+        arrives(agent, "It is on its way.")
+        [answer] = mails_to(scene.cluster, address, first)
+        assert answer["Auto-Submitted"] is None, "a person's answer is marked as automatic"
+
+        ask(kim, address, second)
+        open_support(agent)
+        agent.follow(second)
+        agent.expand(guide("Merge into another case"))
+        agent.page.get_by_label(guide("The other case")).fill(number)
+        agent.press(guide("Merge"), exact=True)
+        arrives(agent, "It is on its way.")
+        arrives(agent, f"About: {second}")
+
+        open_support(agent)
+        agent.page.get_by_label(f"Select case {number}").check()
+        scene.inspect(agent, "the queue with a selection")
+        agent.press("Close selected")
+        agent.follow(guide("Closed"))
+        agent.follow(first)
+        agent.press(guide("Reopen the case"))
+        agent.page.locator("[data-live=state]").get_by_text("Open", exact=True).wait_for()

@@ -16,6 +16,12 @@ extension InboundMessage {
         (replyText, hasUnmarkedQuote) = (mail.reply.text, mail.reply.hasUnmarkedQuote)
         (references, recipients) = (mail.references, mail.recipients)
         (isAutomatic, isSuspect) = (mail.isAutomatic, mail.isSuspect)
+        (isRedirected, isSpam) = (mail.isRedirected, mail.isSpam)
+        language = mail.language.flatMap { Language(rawValue: $0) }
+        readAgentReply = { text in
+            let reply = MarkedReply(text, marker: AgentReply.marker)
+            return AgentReply(text: reply.text, hasMarker: reply.hasMarker, isDoubtful: reply.isDoubtful)
+        }
         wantsAcknowledgement = !mail.refusesReplies
     }
 

@@ -17,8 +17,14 @@ extension Platform {
     package var supportTeams: SupportTeams { registry[SupportTeams.self] }
     package var supportInbound: SupportInbound { registry[SupportInbound.self] }
 
-    package func releaseHeldMail(_ id: SupportCaseID, by actor: Actor) async throws -> SupportCase {
-        try await supportInbound.release(id, by: actor) { InboundMessage(try await .parsing($0), original: $0) }
+    package func releaseHeldMail(
+        _ id: SupportCaseID,
+        _ release: SupportInbound.Release = .asWritten,
+        by actor: Actor
+    ) async throws -> SupportCase {
+        try await supportInbound.release(id, release, by: actor) {
+            InboundMessage(try await .parsing($0), original: $0)
+        }
     }
 }
 

@@ -11,10 +11,16 @@ extension SupportCasePages {
         let reader = try await cases.read(call.id("case"), for: actor)
         let id = reader.record.id
         switch call.form.text("step") ?? "" {
+        case "message" where call.form.isTicked("save"):
+            var saved = try await saveFields(reader, call)
+            if call.form.text("text") == nil, call.form.attachmentIDs.isEmpty { break }
+            // A redirect would lose the draft.
+            saved.form = saved.form.renewed()
+            ReadScope.renew()
+            return try await show(saved)
         case "message":
             try await post(call, reader)
             return .redirect((reader.record.mergedInto ?? id).page + "#reply")
-        case "edit": try await edit(id, call)
         case "merge": return .redirect(try await merge(reader, call).page)
         case "requester": try await setRequester(reader, call)
         case "erase": try await erase(reader, call)
@@ -45,6 +51,7 @@ extension SupportCasePages {
             let advice = "Your text is still below: send it anyway, or leave it as an internal note."
             throw try await takenFirst(by: other, advice, call)
         }
+        _ = try await saveFields(reader, call)
         let fields = JSONInput.supportFields(["text", "to", "then"], of: call.form)
         let key = try call.key(for: Endpoint.postCaseMessage.with(id), choosing: fields)
         _ = try await call.runIdempotent {
@@ -71,28 +78,39 @@ extension SupportCasePages {
         )
     }
 
-    /// Applies only the fields that the agent changed. Every message changes the case's version, so a form that required
-    /// the version it was rendered with could hardly be sent during a chat.
-    private func edit(_ id: SupportCaseID, _ call: PageCall) async throws {
-        let isChanged = { (name: String) in call.form.text(name) != call.form.text("was-" + name) }
-        let edit = try call.read { form in
-            var edit = SupportCases.Edit()
-            if isChanged("category") {
-                edit.category = .some(form.optional("category", "Category", SupportSchemas.category))
+    /// Saves the fields that an agent has changed. Returns the call with the saved case as its form's baseline.
+    private func saveFields(_ reader: SupportCaseReader, _ call: PageCall) async throws -> PageCall {
+        guard reader.role == .agent, call.form.isTicked("baseline"),
+            SupportDeskView.fields.contains(where: call.form.isChanged)
+        else { return call }
+        let (id, actor) = (reader.record.id, try call.actor())
+        return try await call.savingChanges {
+            let current = try await cases.read(id, for: actor)
+            let names = try await SupportNames([current.record.assignee], current.snapshot)
+            let merged = try call.merging { SupportDeskView.fill(&$0, with: current.record, names) }
+            let edit = try merged.read(Self.readEdit)
+            var saved = current.record
+            try await call.repeating {
+                saved = try await cases.edit(id, edit, seen: current.stored.version, by: actor).record
             }
-            if isChanged("priority") {
-                edit.priority = form.required("priority", "Priority", .choice(SupportCase.Priority.self))
-            }
-            if isChanged("team") { edit.team = form.required("team", "Team", SupportSchemas.teamName) }
-            if isChanged("assigneeId") {
-                edit.assignee = .some(form.optional("assigneeId", "Agent", IdentifierRule<UserID>()))
-            }
-            return edit
+            return try merged.merging { SupportDeskView.fill(&$0, with: saved, names) }
         }
-        let actor = try call.actor()
-        try await call.repeating {
-            _ = try await cases.edit(id, edit, seen: cases.read(id, for: actor).stored.version, by: actor)
+    }
+
+    /// Omits the unchanged fields, so that a new category can select its team.
+    private static func readEdit(_ form: inout Form) -> SupportCases.Edit {
+        var edit = SupportCases.Edit()
+        if form.isChanged("category") {
+            edit.category = .some(form.optional("category", "Category", SupportSchemas.category))
         }
+        if form.isChanged("priority") {
+            edit.priority = form.required("priority", "Priority", .choice(SupportCase.Priority.self))
+        }
+        if form.isChanged("team") { edit.team = form.required("team", "Team", SupportSchemas.teamName) }
+        if form.isChanged("assigneeId") {
+            edit.assignee = .some(form.optional("assigneeId", "Agent", IdentifierRule<UserID>()))
+        }
+        return edit
     }
 
     private func merge(_ reader: SupportCaseReader, _ call: PageCall) async throws -> SupportCaseID {

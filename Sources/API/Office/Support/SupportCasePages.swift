@@ -64,7 +64,7 @@ struct SupportCasePages: PageGroup {
         let desk: SupportDeskView?
     }
 
-    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+    @Sendable func show(_ call: PageCall) async throws -> PageReply {
         let actor = try call.actor()
         let reader = try await cases.read(call.id("case"), for: actor)
         let found = reader.record

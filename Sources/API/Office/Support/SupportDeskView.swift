@@ -24,10 +24,8 @@ struct SupportDeskView: Sendable {
     /// Also fills the form with the case's values.
     init(_ reader: SupportCaseReader, _ actor: Actor, _ form: inout Form, _ platform: Platform) async throws {
         let found = reader.record
-        for (name, value) in Self.fields(of: found) {
-            form.suggest(value, for: name)
-            form.suggest(value, for: "was-" + name)
-        }
+        let names = try await SupportNames([found.requester.user, found.assignee], reader.snapshot)
+        form = form.editing { Self.fill(&$0, with: found, names) }
         form.put(found.assignee?.description ?? "", for: "seen-assignee")
 
         var active = SupportCaseFilter()
@@ -39,7 +37,6 @@ struct SupportDeskView: Sendable {
         for index in queue.indices { queue[index].isCurrent = urgent[index].id == found.id }
         self.queue = queue
 
-        let names = try await SupportNames([found.requester.user, found.assignee], reader.snapshot)
         requesterName = names.requester(found.requester, calledBy: found.requesterName)
         requesterAddress = found.requester.address ?? found.requester.user.flatMap { names[$0]?.profile.email }
         if let id = found.organization {
@@ -67,11 +64,14 @@ struct SupportDeskView: Sendable {
         assignees = agents.map { KeyedOption($0.id.description, $0.name, chosen: assignee) }
     }
 
-    /// The form's fields that change a case, with their current values.
-    static func fields(of found: SupportCase) -> [(name: String, value: String)] {
-        [
-            ("category", found.category ?? ""), ("priority", found.priority.name), ("team", found.team),
-            ("assigneeId", found.assignee?.description ?? ""),
-        ]
+    static let fields = ["category", "priority", "team", "assigneeId"]
+
+    /// Suggests the case's values for ``fields``.
+    static func fill(_ form: inout Form, with found: SupportCase, _ names: SupportNames) {
+        form.suggest(found.category, for: "category")
+        form.suggest(found.priority.name, for: "priority")
+        form.suggest(found.team, for: "team")
+        form.suggest(found.assignee?.description, for: "assigneeId")
+        form.describe("assigneeId", label: "Agent", text: found.assignee.map { names.agent($0) })
     }
 }

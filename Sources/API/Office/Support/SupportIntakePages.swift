@@ -6,6 +6,7 @@ internal import KVStore
 /// The agents' pages for telephone calls and held mail.
 struct SupportIntakePages: PageGroup {
     private static let heldPath = "/support/held"
+    private static let pageSize = 25
 
     private let platform: Platform
 
@@ -61,41 +62,68 @@ struct SupportIntakePages: PageGroup {
             let reason: String
             let original: String
             let at: Moment
+            /// The page of the case that an agent's reply is for.
+            let casePage: String?
+            let isAnswer: Bool
+            /// Whether its form was refused.
+            let isOpen: Bool
         }
 
         let mails: [Row]
+        /// The ids of the automatic replies and the spam on this page, separated by spaces.
+        let junk: String?
         let more: String?
     }
 
     @Sendable private func showHeld(_ call: PageCall) async throws -> PageReply {
-        let page = try await platform.supportInbound.held(call.page(limit: 25), for: call.actor())
+        let page = try await platform.supportInbound.held(call.page(limit: Self.pageSize), for: call.actor())
         let now = try await platform.services.database.snapshot().timestamp.instant
         let rows = page.items.map(\.record).map { held in
-            HeldView.Row(
+            let isOpen = call.form.text("answer") == held.id.description
+            return HeldView.Row(
                 id: held.id.description,
                 sender: held.sender.address ?? "",
                 subject: held.subject.isEmpty ? "(no subject)" : held.subject,
-                excerpt: held.excerpt,
+                excerpt: isOpen ? call.form.text("text") ?? "" : held.excerpt,
                 reason: Self.words(for: held.reason),
                 original: "/files/\(held.original)",
-                at: Moment(held.createdAt, now: now)
+                at: Moment(held.createdAt, now: now),
+                casePage: held.caseID?.page,
+                isAnswer: held.caseID != nil && !held.isNote,
+                isOpen: isOpen
             )
         }
-        return .page("support-held", HeldView(mails: rows, more: call.next(page)), title: "Held email")
+        let junk = page.items.map(\.record).filter { [.automaticReply, .spam].contains($0.reason) && $0.caseID == nil }
+        let ids = junk.map(\.id.description).joined(separator: " ")
+        let view = HeldView(mails: rows, junk: junk.count > 1 ? ids : nil, more: call.next(page))
+        return .page("support-held", view, title: "Held email")
     }
 
     @Sendable private func decide(_ call: PageCall) async throws -> PageReply {
         let actor = try call.actor()
         try actor.require(.agent)
-        if let id = call.form.text("release").flatMap({ SupportCaseID($0) }) {
-            try await call.repeating { _ = try await platform.releaseHeldMail(id, by: actor) }
-            return .redirect(id.page)
+        if let id = call.form.text("answer").flatMap({ SupportCaseID($0) }) {
+            return try await release(id, .answer(call.read { $0.supportText("The answer") }), call)
         }
-        guard let id = call.form.text("discard").flatMap({ SupportCaseID($0) }) else {
+        if let id = call.form.text("release").flatMap({ SupportCaseID($0) }) {
+            return try await release(id, .note, call)
+        }
+        let ids = (call.form.text("discard") ?? "").split(separator: " ").compactMap { SupportCaseID(String($0)) }
+        guard (1...Self.pageSize).contains(ids.count) else {
             throw FormRejection(form: call.form.withNotice("Please choose an action"))
         }
-        try await call.repeating { try await platform.supportInbound.discard(id, by: actor) }
+        for id in ids { try await call.repeating { try await platform.supportInbound.discard(id, by: actor) } }
         return .redirect(Self.heldPath)
+    }
+
+    private func release(
+        _ id: SupportCaseID,
+        _ release: SupportInbound.Release,
+        _ call: PageCall
+    ) async throws -> PageReply {
+        var caseID = id
+        try await call.repeating { caseID = try await platform.releaseHeldMail(id, release, by: call.actor()).id }
+        return .redirect(caseID.page)
     }
 
     private static func words(for reason: HeldMail.Reason) -> String {
@@ -103,9 +131,13 @@ struct SupportIntakePages: PageGroup {
         case .noSender: "It has no sender."
         case .ownAddress: "It is from this site’s own address, and has no other reply address."
         case .automaticLimit: "An automated sender at this address has opened many cases today."
-        case .automaticReply: "It is an automatic reply that matches no case."
-        case .unverifiedAgent: "It looks like an agent’s reply, but was not accepted. The requester did not get it."
+        case .automaticReply: "It looks like an automatic reply."
+        case .unverifiedAgent:
+            "It looks like an agent’s reply, but its sender or case was not accepted. The requester did not get it."
         case .report: "A mail server has returned a message from a case."
+        case .spam: "The mail server has marked it as spam."
+        case .unclearQuotation:
+            "It is an agent’s answer that seems to quote another email. The requester did not get it."
         }
     }
 }

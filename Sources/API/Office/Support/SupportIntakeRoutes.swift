@@ -64,10 +64,14 @@ struct SupportIntakeRoutes: RouteGroup {
             },
             Route(
                 .post("/v1/support/held/{mail}/release"),
-                "Opens a case for a held mail. Idempotent.",
-                details: "For agents.",
+                "Adds a held mail to its case, or opens one. Idempotent.",
+                details: """
+                    For agents. A mail with a `caseId` is added in the caller's name. It is sent to the requester if \
+                    only its sender was in doubt, and is otherwise an internal message.
+                    """,
                 for: .users,
-                reply: .value(SupportSchemas.supportCase)
+                reply: .value(SupportSchemas.supportCase),
+                problems: [.caseFull]
             ) { call in
                 try await platform.releaseHeldMail(call.id("mail"), by: call.actor())
             },

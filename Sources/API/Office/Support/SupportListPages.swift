@@ -6,9 +6,10 @@ internal import KVStore
 
 /// A user's cases, the agents' queue, and the form for a new case.
 struct SupportListPages: PageGroup {
-    private static let pageSize = 100
+    static let pageSize = 100
+    static let listFields = ["q", "view", "team", "priority"]
 
-    private let platform: Platform
+    let platform: Platform
 
     init?(_ services: PageServices) {
         guard let platform = services.platform else { return nil }
@@ -17,7 +18,7 @@ struct SupportListPages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/support", keeping: ["q", "view"], show: showList),
+            PageRoute("/support", sending: .users, keeping: Self.listFields, show: showList, send: changeSelected),
             PageRoute("/support/new", for: .users, keeping: ["organizationId"], show: showForm, send: raise)
                 .acceptingFiles(platform.attachments),
         ]
@@ -54,6 +55,10 @@ struct SupportListPages: PageGroup {
         let isAdmin: Bool
         let hasHeldMail: Bool
         let filters: [MenuLink]
+        let teams: [KeyedOption]
+        let priorities: [KeyedOption]
+        let hasFilter: Bool
+        let isSelectable: Bool
         let words: String?
         let cases: [SupportCaseRow]
         let more: String?
@@ -67,13 +72,17 @@ struct SupportListPages: PageGroup {
         let words = call.form.text("q").map { String($0.prefix(200)) }
         var filter = words == nil ? tab.filter(for: actor.user) : SupportCaseFilter()
         filter.words = words
+        filter.team = call.form.text("team")
+        filter.priority = SupportCase.Priority.allCases.first { $0.name == call.form.text("priority") }
+        let narrowing = call.form.query(["team", "priority"])
+        let teams = isAgent ? try await platform.supportTeams.all(actor).map(\.name) : []
         let page = try await platform.supportCases.list(filter, for: actor, call.page(limit: Self.pageSize)).map(
             \.record
         )
         let snapshot = try await platform.services.database.snapshot()
         let tabs = Tab.allCases.map {
             MenuLink(
-                address: "/support?view=\($0.rawValue)",
+                address: "/support?view=\($0.rawValue)" + (narrowing.isEmpty ? "" : "&" + narrowing),
                 text: $0.text,
                 isCurrent: $0 == tab && words == nil
             )
@@ -83,9 +92,17 @@ struct SupportListPages: PageGroup {
             isAdmin: actor.isAdmin,
             hasHeldMail: isAgent ? try await hasHeldMail(actor) : false,
             filters: tabs,
+            teams: (teams.isEmpty ? [] : [SupportTeam.general] + teams).map {
+                KeyedOption($0, $0, chosen: filter.team)
+            },
+            priorities: SupportCase.Priority.allCases.map {
+                KeyedOption($0.name, $0.name, chosen: filter.priority?.name)
+            },
+            hasFilter: !narrowing.isEmpty,
+            isSelectable: tab != .own && page.items.contains(where: \.status.isActive),
             words: words,
             cases: try await Self.rows(page.items, as: tab == .own ? .requester : .agent, viewer: actor.user, snapshot),
-            more: call.next(page).map { $0 + "&" + call.form.query(["q", "view"]) }
+            more: call.next(page).map { $0 + "&" + call.form.query(Self.listFields) }
         )
         return .page("support", view, title: tr("Support"))
     }

@@ -165,6 +165,7 @@ package enum SupportSchemas {
             .text("from") { $0.sender.address ?? "" },
             .text("subject") { $0.subject },
             .text("excerpt") { $0.excerpt },
+            .id("caseId", .orAbsent, "The case that an agent's reply is for.") { $0.caseID },
             .id("originalId", "The attachment that holds the whole mail.") { $0.original },
             .time("createdAt") { $0.createdAt },
         ]

@@ -26,6 +26,7 @@ struct SupportNames: Sendable {
 
 /// A case in a list, or at the top of its page.
 struct SupportCaseRow: Sendable {
+    let id: String
     let href: String
     let number: String
     let subject: String
@@ -39,6 +40,7 @@ struct SupportCaseRow: Sendable {
     var isCurrent = false
 
     init(_ found: SupportCase, as role: SupportRole, viewer: UserID, _ names: SupportNames, now: Instant) {
+        id = found.id.description
         href = found.id.page
         number = String(found.number)
         subject = found.subject

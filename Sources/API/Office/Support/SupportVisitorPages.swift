@@ -47,7 +47,8 @@ struct SupportVisitorPages: PageGroup {
                 email: form.required("email", tr("Your email address"), SupportSchemas.contact),
                 name: form.optional("name", tr("Your name"), SupportSchemas.personName),
                 subject: form.required("subject", tr("Subject"), SupportSchemas.subject),
-                text: form.required("text", tr("What happened"), SupportSchemas.text)
+                text: form.required("text", tr("What happened"), SupportSchemas.text),
+                language: PageLanguage.current
             )
         }
         try rate.require(for: call)

@@ -2,7 +2,12 @@ package import DomainAttachments
 package import DomainCore
 internal import KVStore
 
-/// A mail that may be a question or part of a loop. It causes no mail, and waits until an agent releases or discards it.
+extension FeatureLevel {
+    /// Held spam and answers, the case of a held mail, and the language of a case.
+    static let heldAnswers: FeatureLevel = 7
+}
+
+/// A mail that Gala cannot apply without a guess. It waits until an agent releases or discards it.
 package struct HeldMail: Record, Hashable {
     package enum Reason: UInt64, Hashable, Sendable, CaseIterable {
         case noSender = 1
@@ -11,6 +16,9 @@ package struct HeldMail: Record, Hashable {
         case automaticReply = 4
         case unverifiedAgent = 5
         case report = 6
+        /// This and later reasons belong to feature level 7.
+        case spam = 7
+        case unclearQuotation = 8
 
         package var name: String {
             switch self {
@@ -20,20 +28,27 @@ package struct HeldMail: Record, Hashable {
             case .automaticReply: "automatic-reply"
             case .unverifiedAgent: "unverified-agent"
             case .report: "report"
+            case .spam: "spam"
+            case .unclearQuotation: "unclear-quotation"
             }
         }
     }
 
-    /// Its release opens the case with this id, so that a repeated release finds that case.
+    /// A case that its release opens gets this id.
     package let id: SupportCaseID
     package let reason: Reason
     package let sender: SupportParty
     package let subject: String
-    package let excerpt: String
+    /// For an agent's reply, all that they wrote.
+    package private(set) var excerpt: String
     package let original: AttachmentID
     /// As in its future ``InboundReceipt``.
     let digest: String
     package let createdAt: Instant
+    /// The case of an agent's reply. The original no longer has the token that names it.
+    package private(set) var caseID: SupportCaseID?
+    /// Whether an agent's reply is meant for other agents.
+    package private(set) var isNote = false
     package var unknownFields = UnknownFields()
 
     /// No message has this id.
@@ -58,6 +73,12 @@ package struct HeldMail: Record, Hashable {
         createdAt = now
     }
 
+    mutating func setReply(_ message: InboundMessage, _ claim: InboundMatcher.Match) {
+        (caseID, isNote) = (claim.caseID, claim.kind == .note)
+        let text = message.fromAgent(as: claim.kind).replyText ?? message.text
+        excerpt = InboundText.cut(InboundText.lines(text), limit: SupportLimits.textCharacters)
+    }
+
     var owner: AttachmentOwner { AttachmentOwner(.supportMessage, id, part: Self.ownerPart) }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
@@ -69,6 +90,8 @@ package struct HeldMail: Record, Hashable {
         original = try reader.id(8)
         digest = try reader.text(9)
         createdAt = try reader.instant(10)
+        caseID = try reader.id(ifPresent: 11)
+        isNote = try reader.flag(ifPresent: 12) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -80,6 +103,8 @@ package struct HeldMail: Record, Hashable {
         writer.id(8, original)
         writer.text(9, digest)
         writer.instant(10, createdAt)
+        writer.id(11, caseID)
+        writer.flag(12, isNote ? true : nil)
     }
 }
 

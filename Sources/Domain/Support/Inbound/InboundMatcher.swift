@@ -70,13 +70,15 @@ struct InboundMatcher: Sendable {
 
     // MARK: Agents
 
-    /// Whether a message looks like an agent's reply to a notification, rightly or not.
-    func claimsAgent(_ message: InboundMessage, _ view: some RecordView) async throws -> Bool {
-        if !agentTokens(in: message).isEmpty { return true }
-        guard message.channel == .mail, !signedCases(in: message).isEmpty, let address = message.sender.mailAddress,
-            let user = try await view.userID(confirmed: FoldedAddress(address))
-        else { return false }
-        return try await view.isAgent(user, for: .standingGrant)
+    /// Returns what a message claims to be if it looks like an agent's reply, rightly or not.
+    func claimOfAgent(_ message: InboundMessage, _ view: some RecordView) async throws -> Match? {
+        if let claim = agentTokens(in: message).first { return claim }
+        guard message.channel == .mail, let id = signedCases(in: message).first,
+            let address = message.sender.mailAddress,
+            let user = try await view.userID(confirmed: FoldedAddress(address)),
+            try await view.isAgent(user, for: .standingGrant)
+        else { return nil }
+        return Match(caseID: id, author: .user(user), kind: .note)
     }
 
     private func agentsReply(_ message: InboundMessage, _ view: some RecordView) async throws -> Match? {
@@ -94,7 +96,7 @@ struct InboundMatcher: Sendable {
         return [SupportToken.note, SupportToken.answer].flatMap { purpose in
             tagged.compactMap { address -> Match? in
                 guard let numbers = tokens.numbers(purpose, inAddress: address), numbers.count == 2 else { return nil }
-                let isNote = purpose == SupportToken.note || message.isMarkedAsNote
+                let isNote = purpose == SupportToken.note || AgentReply.marksNote(message.text)
                 return Match(
                     caseID: SupportCaseID(numbers[0]),
                     author: .user(UserID(numbers[1])),

@@ -1,5 +1,6 @@
 internal import DomainAccounts
 package import DomainAttachments
+package import DomainNotifications
 
 /// A message from outside the platform, as its sender wrote it. ``SupportInbound`` makes it fit a case.
 package struct InboundMessage: Sendable {
@@ -38,12 +39,19 @@ package struct InboundMessage: Sendable {
     package var isReport = false
     package var files: [FileUpload] = []
     package var isAutomatic = false
+    /// Whether a mailbox rule has marked it as automatic. It counts as a person's, within the limits of automatic mail.
+    package var isRedirected = false
+    package var isSpam = false
+    /// The sender's language, in which a new case's mail is written.
+    package var language: Language?
+    /// Separates ``text`` from a quoted notification. Only an agent's mail needs it.
+    package var readAgentReply: @Sendable (String) -> AgentReply = {
+        AgentReply(text: $0, hasMarker: false, isDoubtful: false)
+    }
     package var wantsAcknowledgement = true
     /// Whether the receiving server has doubts about the sender.
     package var isSuspect = false
 
-    /// Begins an agent's reply that is meant for other agents.
-    static let noteMark = "#note"
     /// Stands for a sender whom nobody can answer.
     package static let unknownSender = "(unknown sender)"
 
@@ -71,9 +79,7 @@ package struct InboundMessage: Sendable {
 
     var requester: SupportParty { replyTo ?? sender }
 
-    var isMarkedAsNote: Bool {
-        text.drop(while: \.isWhitespace).prefix(Self.noteMark.count).lowercased() == Self.noteMark
-    }
+    var mayBeAutomatic: Bool { isAutomatic || isRedirected }
 
     /// The valid addresses in `To` and `Cc`, without the sender's and those of a mailbox.
     func copies(except mailbox: String) -> [String] {

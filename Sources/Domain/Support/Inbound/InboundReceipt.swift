@@ -15,8 +15,11 @@ struct InboundReceipt: Record {
         from sender: SupportParty,
         _ secrets: any SecretMaker
     ) -> DomainKey {
-        let digest = digest(id, channel, from: sender, secrets)
-        return DomainKey(.inboundReceipts, in: Bucket(of: digest)).appending(digest)
+        key(digest: digest(id, channel, from: sender, secrets))
+    }
+
+    static func key(digest: String) -> DomainKey {
+        DomainKey(.inboundReceipts, in: Bucket(of: digest)).appending(digest)
     }
 
     static func digest(

@@ -1,27 +1,38 @@
 package import DomainAccounts
 internal import DomainAttachments
 package import DomainCore
+internal import DomainNotifications
 internal import KVStore
 
 /// The queue of held mail. Only agents use it.
 extension SupportInbound {
+    /// Ends a loop with a program that answers each of these notifications.
+    private static let heldNoticesPerDay = 10
+
     /// Below level 4 it throws, so that the mail server keeps the mail.
-    func hold(_ message: InboundMessage, _ reason: HeldMail.Reason) async throws -> Outcome {
+    func hold(
+        _ message: InboundMessage,
+        _ reason: HeldMail.Reason,
+        claiming claim: InboundMatcher.Match? = nil
+    ) async throws -> Outcome {
         try cases.requireMailLevel()
         try await requireAllowance(for: message)
         let original = try await stageOriginal(of: message)
         let id: SupportCaseID = try await services.ids.mint()
-        return try await commit(message) { try await hold(message, reason, as: id, original: original, in: $0) }
+        return try await commit(message) {
+            try await hold(message, reason, claiming: claim, as: id, original: original, in: $0)
+        }
     }
 
     func hold(
         _ message: InboundMessage,
         _ reason: HeldMail.Reason,
+        claiming claim: InboundMatcher.Match? = nil,
         as id: SupportCaseID,
         original: AttachmentID,
         in txn: Transaction
     ) async throws -> Outcome {
-        let held = HeldMail(
+        var held = HeldMail(
             id,
             message,
             reason,
@@ -29,9 +40,36 @@ extension SupportInbound {
             digest: digest(of: message),
             at: try await txn.now()
         )
+        if let claim, txn.level >= .heldAnswers {
+            held.setReply(message, claim)
+            if !message.isAutomatic { try await notifyAgent(of: held, claim, in: txn) }
+        }
         try await txn.bindAttachments([original], to: held.owner, by: nil)
         try await txn.insert(held)
         return .held(id)
+    }
+
+    /// Tells an agent that their reply was not sent. It goes to their account, because the sender is not verified.
+    private func notifyAgent(of held: HeldMail, _ claim: InboundMatcher.Match, in txn: Transaction) async throws {
+        guard let agent = claim.author.user, let found = try await txn.supportCase(following: claim.caseID),
+            try await cases.mayHandle(agent, found, txn)
+        else { return }
+        let allowance = Allowance.messages(to: "held replies \(agent)", perDay: Self.heldNoticesPerDay)
+        guard try await allowance.take(at: held.createdAt, txn) else { return }
+        try txn.notify(
+            [agent],
+            SupportNotices.notice(for: .edited),
+            about: NoticeSubject(SupportNotices.subjectType, found.id.rawValue),
+            facts: SupportNotices.facts(
+                nil,
+                news: SupportNotices.held,
+                number: found.number,
+                mailNumber: held.id.rawValue,
+                takesReplies: true
+            ),
+            revision: held.id.rawValue,
+            at: held.createdAt
+        )
     }
 
     /// Lists the held mails, newest first.
@@ -47,37 +85,5 @@ extension SupportInbound {
             txn.allowDiskReserve()
             _ = try await txn.removeHeldMail(id)
         }
-    }
-
-    /// Opens a case for a held mail, without an acknowledgement. Idempotent.
-    ///
-    /// - Parameter parse: Reads the original.
-    /// - Throws: ``DomainError`` (`forbidden`, `not-found`), or a store error.
-    package func release(
-        _ id: SupportCaseID,
-        by actor: Actor,
-        parse: ([UInt8]) async throws -> InboundMessage
-    ) async throws -> SupportCase {
-        try actor.require(.agent)
-        let snapshot = try await services.database.snapshot()
-        if let held = try await snapshot.record(HeldMail.self, at: SupportKeys.heldMail(id))?.record,
-            let original = try await snapshot.attachments([held.original]).first
-        {
-            var message = try await parse(snapshot.content(of: original))
-            message.avoid(mailbox: ownMailbox)
-            message.wantsAcknowledgement = false
-            let author = doubt(aboutSenderOf: message) == nil ? message.requester : .chat(InboundMessage.unknownSender)
-            let (draft, number) = (try await stage(message, by: author, joining: nil), SupportCaseNumber())
-            do {
-                _ = try await services.database.transact { txn in
-                    guard try await txn.removeHeldMail(id) else { return }
-                    try await open(id, number, for: message, draft, in: txn)
-                    txn.put(InboundReceipt(id), at: receiptKey(message))
-                }
-            } catch TransactionError.refused(.checkFailed, let key) where key == SupportKeys.supportCase(id).bytes {
-                // A concurrent release has opened the case.
-            }
-        }
-        return try await cases.read(id, for: actor).record
     }
 }

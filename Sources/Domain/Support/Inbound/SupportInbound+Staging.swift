@@ -16,7 +16,8 @@ extension SupportInbound {
             fileBytesLimit: attachments.bytesLimit
         )
         var draft = SupportMessageDraft(try await services.ids.mint(), text: content.text, author: author)
-        draft.isAutomatic = message.isAutomatic
+        (draft.isAutomatic, draft.isRedirected) = (message.isAutomatic, message.isRedirected)
+        draft.language = message.language
         if author == message.requester {
             draft.authorName = message.senderName.map { InboundText.line($0, limit: SupportLimits.nameCharacters) }
         }

@@ -1,6 +1,7 @@
 internal import DomainAccounts
 internal import DomainConfiguration
 internal import DomainCore
+package import DomainNotifications
 internal import KVStore
 
 /// A request for help from somebody who is not signed in.
@@ -9,12 +10,15 @@ package struct SupportQuestion: Sendable {
     let name: String?
     let subject: String
     let text: String
+    /// The language of the mail to the visitor.
+    let language: Language?
 
-    package init(email: String, name: String?, subject: String, text: String) {
+    package init(email: String, name: String?, subject: String, text: String, language: Language? = nil) {
         self.email = email
         self.name = name
         self.subject = subject
         self.text = text
+        self.language = language
     }
 }
 
@@ -41,7 +45,7 @@ extension SupportInbound {
         )
         let (ids, number) = (try await services.ids.mint(2), SupportCaseNumber())
         var draft = SupportMessageDraft(SupportMessageID(ids[0]), text: question.text, author: message.sender)
-        draft.authorName = question.name
+        (draft.authorName, draft.language) = (question.name, question.language)
         if cases.storesEnvelopes { draft.envelope = SupportEnvelope(.form) }
         let outcome = try await commit(message) { txn in
             try await Allowance.messages(to: "visitors", perDay: settings[.supportVisitorCases]).require(

@@ -14,7 +14,7 @@ package final class SupportInbound: Sendable {
     package enum Outcome: Hashable, Sendable {
         case added(to: SupportCaseID)
         case held(SupportCaseID)
-        /// Inbound messages are disabled, or a program has answered one of Gala's mails.
+        /// Inbound messages are disabled, or a program has answered a mail about an account.
         case ignored
 
         package var caseID: SupportCaseID? { if case .added(let id) = self { id } else { nil } }
@@ -26,12 +26,18 @@ package final class SupportInbound: Sendable {
     let cases: SupportCases
     let attachments: Attachments
     let ownMailbox: String
-    private let matcher: InboundMatcher
+    let matcher: InboundMatcher
+    private let templates: TemplateCatalog
 
     /// Ends a loop with a program that answers each notification without referring to it.
     private static let automaticCasesPerDay = 10
     /// Smaller mails do not count against `support.inboundMiB`, so that a flood of files delays no plain question.
     private static let largeMailBytes = 100 << 10
+    /// The links that give access to an account or a team.
+    private static let accountLinks = [
+        "/password-reset#token=", "/confirm-email?token=", "/restore-email?token=", "/guest/sign-in?token=",
+        "/invitation?code=",
+    ]
 
     init(_ registry: ServiceRegistry) {
         services = registry.services
@@ -40,6 +46,7 @@ package final class SupportInbound: Sendable {
         attachments = registry[Attachments.self]
         let (mail, secrets) = (registry[NotificationSettings.self], registry[(any SecretMaker).self])
         matcher = InboundMatcher(cases: cases, tokens: MailTokens(mail, secrets: secrets), secrets: secrets)
+        templates = TemplateCatalog(registry.capabilities)
         ownMailbox = FoldedAddress(mail.sender.address).mailbox
     }
 
@@ -56,24 +63,48 @@ package final class SupportInbound: Sendable {
         message.maskAgentTokens(matcher.tokens)
         let snapshot = try await services.database.snapshot()
         if let earlier = try await earlierOutcome(of: message, snapshot) { return earlier }
+        if message.mayBeAutomatic, try await answersAccountMail(message, snapshot) { return .ignored }
         if let reason = doubt(aboutSenderOf: message) { return try await hold(message, reason) }
         if let match = try await matcher.match(message, snapshot) {
+            if let reason = doubt(about: message, as: match.kind) {
+                return try await hold(message, reason, claiming: match)
+            }
             do {
-                return try await add(message, to: match)
+                return try await add(match.kind == .request ? message : message.fromAgent(as: match.kind), to: match)
             } catch let error as DomainError where error.kind == .conflict {
                 // The case is full, or was archived a moment ago.
             }
         }
-        if try await matcher.claimsAgent(message, snapshot) {
-            return message.isAutomatic ? .ignored : try await hold(message, .unverifiedAgent)
+        if let claim = try await matcher.claimOfAgent(message, snapshot) {
+            return try await hold(message, message.isAutomatic ? .automaticReply : .unverifiedAgent, claiming: claim)
         }
-        guard message.isAutomatic else { return try await open(for: message) }
-        if !matcher.signedCases(in: message).isEmpty { return try await hold(message, .automaticReply) }
-        if message.references.isEmpty { return try await open(for: message) }
-        // An out-of-office reply to a receipt asks for nothing, and one to a password reset may quote its link.
+        if message.isSpam, services.database.level >= .heldAnswers { return try await hold(message, .spam) }
+        if message.isAutomatic, !message.references.isEmpty || !matcher.signedCases(in: message).isEmpty {
+            return try await hold(message, .automaticReply)
+        }
+        return try await open(for: message)
+    }
+
+    /// Such a reply may quote a link that no agent must see. A mail to an address without an account leaves no record.
+    private func answersAccountMail(_ message: InboundMessage, _ snapshot: Snapshot) async throws -> Bool {
         let domain = ownMailbox.drop { $0 != "@" }
-        return message.references.contains { $0.lowercased().hasSuffix(domain) }
-            ? .ignored : try await hold(message, .automaticReply)
+        guard let answered = message.references.first(where: { $0.lowercased().hasSuffix(domain) }),
+            matcher.signedCases(in: message).isEmpty
+        else { return false }
+        if try await templates.isAccountMail(answered, in: snapshot) { return true }
+        return ([message.text] + message.otherTexts).contains { text in Self.accountLinks.contains { text.contains($0) }
+        }
+    }
+
+    /// Returns why a verified agent's reply must not be applied as it is.
+    private func doubt(about message: InboundMessage, as kind: SupportMessage.Kind) -> HeldMail.Reason? {
+        guard kind != .request else { return nil }
+        let reply = message.agentReply
+        if kind == .answer, reply.isDoubtful {
+            return services.database.level >= .heldAnswers ? .unclearQuotation : .unverifiedAgent
+        }
+        // A person's reply quotes the notification or asks for a note. An out-of-office reply does neither.
+        return message.isRedirected && !reply.hasMarker && !AgentReply.marksNote(message.text) ? .automaticReply : nil
     }
 
     func doubt(aboutSenderOf message: InboundMessage) -> HeldMail.Reason? {
@@ -87,20 +118,27 @@ package final class SupportInbound: Sendable {
         try await requireAllowance(for: message)
         let draft = try await stage(message, by: match.author, joining: match)
         if let user = match.author.user, !message.isAutomatic { try await cases.bounces.clear(for: user) }
-        return try await commit(message) { txn in
-            guard let found = try await txn.supportCase(following: match.caseID) else { throw DomainError.notFound }
-            if let user = match.author.user {
-                txn.requireNotErased(user)
-                try await txn.assignAttachments(draft.attachments, to: user)
-            } else if match.author != found.requester, !found.correspondents.contains(match.author.address ?? "") {
-                // The case was erased or merged since it was matched. The sender's retry matches again.
-                throw TransactionError.overloaded
-            }
-            var editor = try await SupportCaseEditor(found, settings, in: txn)
-            _ = try await cases.add(draft, as: match.kind, &editor)
-            try await editor.save()
-            return .added(to: found.id)
+        return try await commit(message) { .added(to: try await add(draft, to: match, in: $0)) }
+    }
+
+    /// Returns the case that got the message, which is another one after a merge.
+    func add(
+        _ draft: SupportMessageDraft,
+        to match: InboundMatcher.Match,
+        in txn: Transaction
+    ) async throws -> SupportCaseID {
+        guard let found = try await txn.supportCase(following: match.caseID) else { throw DomainError.notFound }
+        if let user = match.author.user {
+            txn.requireNotErased(user)
+            try await txn.assignAttachments(draft.attachments, to: user)
+        } else if match.author != found.requester, !found.correspondents.contains(match.author.address ?? "") {
+            // The case was erased or merged since it was matched. The sender's retry matches again.
+            throw TransactionError.overloaded
         }
+        var editor = try await SupportCaseEditor(found, settings, in: txn)
+        _ = try await cases.add(draft, as: match.kind, &editor)
+        try await editor.save()
+        return found.id
     }
 
     private func open(for message: InboundMessage) async throws -> Outcome {
@@ -109,7 +147,7 @@ package final class SupportInbound: Sendable {
         let (id, number) = (SupportCaseID(try await services.ids.mint(1)[0]), SupportCaseNumber())
         let automatic = Allowance.messages(to: "automatic \(mailbox(of: message))", perDay: Self.automaticCasesPerDay)
         return try await commit(message) { txn in
-            if message.isAutomatic, try await !automatic.take(at: txn.now(), txn) {
+            if message.mayBeAutomatic, try await !automatic.take(at: txn.now(), txn) {
                 guard let original = draft.envelope?.original else { throw DomainError.upgradeNotFinished }
                 return try await hold(message, .automaticLimit, as: id, original: original, in: txn)
             }

@@ -33,16 +33,9 @@ struct SupportMail {
 
     func content() async throws -> MailContent {
         var content = MailContent()
-        // Anybody can forge the sender of a mail, so its acknowledgement repeats none of its words.
-        if mail.text("news") == SupportNotices.received {
-            content.arguments["details"] = "We will answer as soon as we can."
-        } else {
-            content.greeting = .omitted
-            let links = try await attachFiles(to: &content)
-            content.arguments["details"] = ([found.subject, message?.text].compactMap(\.self) + links).joined(
-                separator: "\n\n"
-            )
-        }
+        let details = try await details(&content)
+        content.arguments["details"] = agentsReplyAddress == nil ? details : AgentReply.quotingNoteMarks(in: details)
+        if agentsReplyAddress != nil { content.replyMarker = AgentReply.marker }
         content.arguments["footer"] = footer
         let number = mail.text("mailNumber").flatMap { UInt64($0) } ?? 0
         content.messageID = mail.tokens.address(SupportToken.thread, [found.id.rawValue, number])
@@ -56,6 +49,23 @@ struct SupportMail {
         return content
     }
 
+    /// Returns the text above the footer, and adds its files and its author.
+    private func details(_ content: inout MailContent) async throws -> String {
+        // Anybody can forge the sender of a mail, so its acknowledgement repeats none of its words.
+        if mail.text("news") == SupportNotices.received { return phrases.acknowledgement }
+        if mail.text("news") == SupportNotices.held { return "\(phrases.held)\n\(mail.settings.siteURL)/support/held" }
+        content.greeting = .omitted
+        let paragraphs = [message?.text].compactMap(\.self) + (try await attachFiles(to: &content))
+        guard role == .requester, message?.kind == .answer, let agent = message?.author.user else {
+            return ([found.subject] + paragraphs).joined(separator: "\n\n")
+        }
+        content.subject = "Re: [#\(found.number)] \(found.subject.trimmingPrefix("Re: "))"
+        content.author = try await mail.snapshot.disclose(.acting(agent)).name ?? ""
+        return paragraphs.joined(separator: "\n\n")
+    }
+
+    private var phrases: SupportPhrases { SupportPhrases(language: mail.language) }
+
     private var takesReplies: Bool { mail.text("replies") == nil }
 
     private var agentsReplyAddress: String? {
@@ -67,15 +77,11 @@ struct SupportMail {
     private var footer: String {
         let site = mail.settings.siteURL
         guard mail.user != nil else {
-            if takesReplies { return "To add something, reply to this email." }
-            return
-                "Replies to this email are not read.\nTo add something, quote case \(found.number) here:\n\(site)/support/ask"
+            return takesReplies ? phrases.replyHint : "\(phrases.formHint(found.number))\n\(site)/support/ask"
         }
-        let page = "See the case:\n\(site)/support/cases/\(found.id)"
+        let page = "\(phrases.caseLink)\n\(site)/support/cases/\(found.id)"
         if agentsReplyAddress == nil { return page }
-        if message?.isInternal == true { return page + "\n\nA reply to this email becomes an internal note." }
-        return page
-            + "\n\nA reply to this email is sent to the requester, unless it begins with \(InboundMessage.noteMark)."
+        return page + "\n\n" + (message?.isInternal == true ? phrases.noteHint : phrases.answerHint)
     }
 
     /// Attaches the files of an answer that fit into a requester's mail, and returns a paragraph for each other file.
@@ -93,7 +99,7 @@ struct SupportMail {
             let path =
                 mail.user == nil
                 ? SupportFileLinks.path(to: file.id, of: message, in: found, mail.tokens) : "/files/\(file.id)"
-            paragraphs.append("\(file.name):\n" + (path.map { mail.settings.siteURL + $0 } ?? "too large for an email"))
+            paragraphs.append("\(file.name):\n" + (path.map { mail.settings.siteURL + $0 } ?? phrases.tooLarge))
         }
         return paragraphs
     }

@@ -96,10 +96,10 @@ import Testing
             let before = world.server.backend.contents
             let own = world.registry[NotificationSettings.self].sender.address
             expect(try await world.mail("own", from: own, automatic + "\nGala-Notice: welcome") == nil)
-            expect(try await world.mail("away", automatic + "\nIn-Reply-To: <receipt.\(own)>") == nil)
             expect(try await world.mail("report", "Content-Type: multipart/report; boundary=x") == nil)
             expect(try await world.mail("daemon", from: "MAILER-DAEMON@example.org") == nil)
             #expect(world.server.backend.contents == before)
+            expect(try await world.mail("away", automatic + "\nIn-Reply-To: <receipt.\(own)>") == nil)
             var opened = 0
             for number in 0..<11 where try await world.mail("\(number)", automatic) != nil { opened += 1 }
             #expect(opened == 10)
@@ -111,7 +111,7 @@ import Testing
         try await FileWorld.run { world async throws in
             world.settings.set(.supportAcknowledgements, to: 2)
             world.settings.set(.supportMailsPerSender, to: 1)
-            expect(try await world.mail("spam", "X-Spam-Flag: YES") != nil)
+            expect(try await world.mail("forged", "Authentication-Results: mx; dmarc=fail") != nil)
             for number in 0..<4 { expect(try await world.mail("1", from: "victim\(number)@example.org") != nil) }
             try await world.runJobs()
             #expect(world.outside.mails.map(\.recipient).sorted() == ["victim0@example.org", "victim1@example.org"])

@@ -40,6 +40,21 @@ import Testing
         }
     }
 
+    @Test func anAnswerHasItsSubjectItsAuthorAndTheVisitorsLanguage() async throws {
+        try await SupportScene.withInbound { scene in
+            let visitor = Browser(scene.client.client)
+            let question = ["email": ada, "subject": "Mein Beleg", "text": "Er fehlt."]
+            _ = try await visitor.send(visitor.open("/support/ask?lang=de").form(), question)
+            let receipt = try await scene.lastMail(to: ada)
+            #expect(receipt.isAutomatic && receipt.text.contains("Wir antworten so bald wie möglich."))
+            let id = try #require(try await scene.list("id", SupportScene.cases, as: scene.gil).first)
+            try await scene.say("Hier", in: "\(SupportScene.cases)/\(id)", as: scene.gil)
+            let answer = try await scene.lastMail(to: ada)
+            #expect(answer.subject == "Re: [#1001] Mein Beleg" && answer.from?.name?.hasPrefix("Name of gil") == true)
+            #expect(!answer.isAutomatic && answer.text.contains("antworten Sie auf diese E-Mail"))
+        }
+    }
+
     @Test func aContactFormIsAnsweredAtItsReplyAddress() async throws {
         try await SupportScene.withInbound { scene in
             let path = try await scene.mail("Hello", from: "web@example.com", "Reply-To: Ada <\(ada)>")
@@ -202,7 +217,8 @@ import Testing
             try await scene.mail("#note Careful", from: gil, "To: \(address)")
             let noteAddress = try #require(try await scene.lastMail(to: "hana@example.org").replyTo?.address)
             try await scene.mail("Indeed", from: "hana@example.org", "To: \(noteAddress)")
-            try await scene.mail("Done \(address)\n\nFrom: Gala\nSent: Monday\n\nCareful", from: gil, "To: \(address)")
+            let history = "From: Gala\nSent: Monday\n\n\(AgentReply.marker)\nCareful"
+            try await scene.mail("Done \(address)\n\n\(history)", from: gil, "To: \(address)")
             expect(try await scene.list("text", path + "/messages", as: scene.gil).count == 4)
             let masked = address.replacing(/[a-z2-7]{42}/, with: String(repeating: "x", count: 42))
             expect(try await scene.list("text", path + "/messages", as: scene.jo) == ["About Help", "Done \(masked)"])
@@ -220,7 +236,7 @@ import Testing
             let (path, gil) = (try await scene.raise(), "gil@example.org")
             let address = try #require(try await scene.lastMail(to: gil).replyTo?.address)
             let header = "To: \(address)\nDelivered-To: \(address.uppercased())"
-            let text = "Done\n\nOn Monday, Gala wrote:\n> Reply-To: \(address)"
+            let text = "Done\n\nOn Monday, Gala wrote:\n> \(AgentReply.marker)\n> Reply-To: \(address)"
             expect(try await scene.mail(text, from: gil, header) == path)
             try await scene.receive("From: gil@example.net\n\(header)\n\n\(text)")
 
@@ -263,8 +279,8 @@ import Testing
             let ida = try await SupportScene.agent("ida", scene.client)
             expect(try await scene.list("text", path + "/messages", as: ida) == ["Hello"])
             expect(
-                try await scene.list("reason", SupportScene.held, as: ida)
-                    == Array(repeating: "unverified-agent", count: 6)
+                try await scene.list("reason", SupportScene.held, as: ida).sorted()
+                    == ["automatic-reply"] + Array(repeating: "unverified-agent", count: 6)
             )
         }
     }

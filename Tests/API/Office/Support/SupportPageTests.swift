@@ -50,9 +50,9 @@ import Testing
             #expect(noted.text.contains("Internal note, Name of gil") && noted.text.contains("Only once"))
 
             // The case has changed since this form was rendered, but not its priority.
-            let edited = try await gil.send(gils.form(page + "?edit"), ["priority": "high"])
+            let edited = try await gil.send(gils.form(), ["priority": "high", "save": "yes"])
             #expect(edited.text.contains("with Name of hana"), "\(edited.text)")
-            expect(try edited.form(page + "?edit").fields["priority"] == "high")
+            expect(try edited.form().fields["priority"] == "high")
             _ = try await hana.send(hana.open(page).form(), ["text": "All is well", "then": "close"])
 
             let closed = try await jo.open(page)
@@ -63,6 +63,46 @@ import Testing
             expect(try await gil.open(page + "/history").text.contains("Changed priority: high"))
             expect(try await gil.open("/support?q=%231001").text.contains("<b>Twice</b>"))
             expect(try await gil.open("/support").text.contains("There are no cases here"))
+        }
+    }
+
+    @Test func theAnswerAndTheFieldsAreOneForm() async throws {
+        try await SupportScene.run { scene in
+            let (path, gil) = (try await scene.raise(), try await Self.browser(of: scene.gil, scene))
+            try await scene.post(path + "/close", as: scene.gil)
+            let form = try await gil.open(SupportScene.page(path)).form()
+            let saved = try await gil.send(form, ["text": "A draft", "priority": "high", "save": "yes"])
+            expect(try saved.form().fields["text"] == "A draft")
+            expect(try await scene.get(path, as: scene.gil).json["priority"].string == "high")
+            expect(try await scene.lastMessage(path)["text"].string == "About Help")
+
+            expect(try await gil.send(saved.form(), ["priority": "low", "then": "wait"]).status == 200)
+            let found = try await scene.get(path, as: scene.gil).json
+            #expect(found["priority"].string == "low" && found["status"].string == "pending")
+            expect(try await scene.lastMessage(path)["text"].string == "A draft")
+        }
+    }
+
+    @Test func selectedCasesAreMovedFilteredAndClosed() async throws {
+        try await SupportScene.run { scene in
+            _ = try await scene.client.send(
+                .put,
+                "/v1/support/teams/money",
+                body: #"{"members": [], "categories": []}"#
+            )
+            let paths = try await [scene.raise("Refund"), scene.raise("Parking")]
+            let boxes = paths.map { "select-" + SupportScene.id(in: $0) }
+            let gil = try await Self.browser(of: scene.gil, scene)
+            let form = try await gil.open("/support").form()
+            _ = try await gil.send(form, ["step": "move", "newTeam": "money", boxes[0]: "on"])
+            let filtered = try await gil.open("/support?team=money").text
+            #expect(filtered.contains("Refund") && !filtered.contains("Parking"))
+
+            try await scene.post(paths[0] + "/claim", as: scene.hana)
+            let taken = try await gil.send(form, ["step": "claim", boxes[0]: "on", boxes[1]: "on"]).text
+            #expect(taken.contains("Not changed: 1 of 2") && taken.contains("with you"), "\(taken)")
+            _ = try await gil.send(form, ["step": "close", boxes[0]: "on", boxes[1]: "on"])
+            for path in paths { expect(try await scene.status(path) == "closed") }
         }
     }
 

@@ -1,0 +1,58 @@
+/// An agent's mail without the notification that it quotes.
+package struct AgentReply: Sendable {
+    /// The first line of an agent's notification. It is one word, so no mail program wraps it.
+    package static let marker = "[reply-above-this-line]"
+    /// Makes a reply an internal note.
+    static let noteMark = "#note"
+
+    let text: String
+    let hasMarker: Bool
+    /// Whether ``text`` may be incomplete, or have words that are not meant for the requester.
+    let isDoubtful: Bool
+
+    package init(text: String, hasMarker: Bool, isDoubtful: Bool) {
+        self.text = text
+        self.hasMarker = hasMarker
+        self.isDoubtful = isDoubtful
+    }
+
+    /// Returns whether ``noteMark`` is on a line without `>`. A notification has it only in quotation marks, because
+    /// some programs quote without `>`.
+    static func marksNote(_ text: String) -> Bool {
+        text.split(separator: "\n").contains { line in
+            // Notifications of earlier releases end in this phrase.
+            guard line.first != ">", !line.hasSuffix("begins with \(noteMark).") else { return false }
+            return line.split(whereSeparator: \.isWhitespace).contains(where: isNoteMark)
+        }
+    }
+
+    /// Returns a text in which ``marksNote(_:)`` finds nothing.
+    static func quotingNoteMarks(in text: String) -> String {
+        var (quoted, rest) = ("", text[...])
+        while !rest.isEmpty {
+            let word = rest.prefix { !$0.isWhitespace }
+            let space = rest[word.endIndex...].prefix(while: \.isWhitespace)
+            quoted += isNoteMark(word) ? "“\(word)”\(space)" : "\(word)\(space)"
+            rest = rest[space.endIndex...]
+        }
+        return quoted
+    }
+
+    /// Mail programs write bold and underlined text as `*#note*` and `_#note_`.
+    private static func isNoteMark(_ word: Substring) -> Bool {
+        word.drop { "*_([".contains($0) }.prefix(noteMark.count).lowercased() == noteMark
+    }
+}
+
+extension InboundMessage {
+    var agentReply: AgentReply { readAgentReply(text) }
+
+    /// Returns the message with the text that an agent's answer or note gets. A note loses nothing to a doubt.
+    func fromAgent(as kind: SupportMessage.Kind) -> InboundMessage {
+        let reply = agentReply
+        let cutsNote = AgentReply.marksNote(text) && !AgentReply.marksNote(reply.text)
+        var message = self
+        message.replyText = reply.text.isEmpty || kind == .note && cutsNote ? text : reply.text
+        return message
+    }
+}

@@ -1,0 +1,95 @@
+package import DomainAccounts
+internal import DomainAttachments
+internal import DomainCore
+internal import KVStore
+
+extension SupportInbound {
+    /// What an agent's held reply becomes.
+    package enum Release: Sendable {
+        /// An answer if only its sender was in doubt, and otherwise a note.
+        case asWritten
+        case note
+        /// An answer with the text that the releasing agent has reviewed.
+        case answer(String)
+    }
+
+    /// Adds a held mail to the case that it answers, or opens one without an acknowledgement. Idempotent.
+    ///
+    /// An agent's reply is added in the name of the caller, who vouches for it.
+    ///
+    /// - Parameter parse: Reads the original.
+    /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `case-full`), or a store error.
+    package func release(
+        _ id: SupportCaseID,
+        _ release: Release = .asWritten,
+        by actor: Actor,
+        parse: ([UInt8]) async throws -> InboundMessage
+    ) async throws -> SupportCase {
+        try actor.require(.agent)
+        let snapshot = try await services.database.snapshot()
+        if let held = try await snapshot.record(HeldMail.self, at: SupportKeys.heldMail(id))?.record,
+            let original = try await snapshot.attachments([held.original]).first
+        {
+            var message = try await parse(snapshot.content(of: original))
+            message.avoid(mailbox: ownMailbox)
+            (message.wantsAcknowledgement, message.isAutomatic, message.isSuspect) = (false, false, false)
+            var match: InboundMatcher.Match?
+            if let named = held.caseID, let found = try await snapshot.supportCase(following: named),
+                found.status != .archived
+            {
+                guard try await cases.role(of: actor, in: found, snapshot) == .agent else {
+                    throw DomainError.forbidden
+                }
+                let kind = release.kind(of: held, message)
+                message = message.fromAgent(as: kind)
+                if case .answer(let text) = release { message.replyText = text }
+                match = InboundMatcher.Match(caseID: found.id, author: .user(actor.user), kind: kind)
+            } else if held.reason == .spam {
+                match = try await matcher.match(message, snapshot)
+            }
+            try await replace(held, with: message, joining: match)
+        }
+        let joined = try await services.database.snapshot().record(InboundReceipt.self, at: releaseKey(id))
+        return try await cases.read(joined?.record.caseID ?? id, for: actor).record
+    }
+
+    private func replace(
+        _ held: HeldMail,
+        with message: InboundMessage,
+        joining match: InboundMatcher.Match?
+    ) async throws {
+        let sender = doubt(aboutSenderOf: message) == nil ? message.requester : .chat(InboundMessage.unknownSender)
+        let (draft, number) = (
+            try await stage(message, by: match?.author ?? sender, joining: match), SupportCaseNumber()
+        )
+        do {
+            _ = try await services.database.transact { txn in
+                guard try await txn.removeHeldMail(held.id) else { return }
+                var caseID = held.id
+                if let match {
+                    caseID = try await add(draft, to: match, in: txn)
+                    txn.put(InboundReceipt(caseID), at: releaseKey(held.id))
+                } else {
+                    try await open(held.id, number, for: message, draft, in: txn)
+                }
+                txn.put(InboundReceipt(caseID), at: InboundReceipt.key(digest: held.digest))
+            }
+        } catch TransactionError.refused(.checkFailed, let key) where key == SupportKeys.supportCase(held.id).bytes {
+            // A concurrent release has opened the case.
+        }
+    }
+
+    /// The receipt by which a repeated release finds the case that the mail has joined. No digest has a space.
+    private func releaseKey(_ id: SupportCaseID) -> DomainKey { InboundReceipt.key(digest: "released \(id)") }
+}
+
+extension SupportInbound.Release {
+    fileprivate func kind(of held: HeldMail, _ message: InboundMessage) -> SupportMessage.Kind {
+        switch self {
+        case .note: .note
+        case .answer: .answer
+        case .asWritten:
+            held.reason == .unverifiedAgent && !held.isNote && !message.agentReply.isDoubtful ? .answer : .note
+        }
+    }
+}

@@ -1,0 +1,73 @@
+internal import DomainNotifications
+
+/// The fixed sentences in the mail about a case.
+struct SupportPhrases {
+    let language: Language
+
+    var acknowledgement: String {
+        language.choose(
+            en: "We will answer as soon as we can.",
+            de: "Wir antworten so bald wie möglich.",
+            es: "Responderemos lo antes posible.",
+            fr: "Nous répondrons dès que possible."
+        )
+    }
+
+    var replyHint: String {
+        language.choose(
+            en: "To add something, reply to this email.",
+            de: "Um etwas zu ergänzen, antworten Sie auf diese E-Mail.",
+            es: "Para añadir algo, responda a este correo.",
+            fr: "Pour ajouter quelque chose, répondez à cet e-mail."
+        )
+    }
+
+    func formHint(_ number: UInt64) -> String {
+        language.choose(
+            en: "Replies to this email are not read.\nTo add something, quote case \(number) here:",
+            de: "Antworten auf diese E-Mail werden nicht gelesen.\nNennen Sie für Ergänzungen hier Fall \(number):",
+            es: "Las respuestas a este correo no se leen.\nPara añadir algo, indique aquí el caso \(number):",
+            fr: "Les réponses à cet e-mail ne sont pas lues.\nPour un ajout, citez ici le dossier \(number) :"
+        )
+    }
+
+    var caseLink: String {
+        language.choose(en: "See the case:", de: "Fall ansehen:", es: "Ver el caso:", fr: "Voir le dossier :")
+    }
+
+    var tooLarge: String {
+        language.choose(
+            en: "too large for an email",
+            de: "zu groß für eine E-Mail",
+            es: "demasiado grande para un correo",
+            fr: "trop volumineux pour un e-mail"
+        )
+    }
+
+    var noteHint: String {
+        language.choose(
+            en: "A reply to this email becomes an internal note.",
+            de: "Eine Antwort auf diese E-Mail wird zur internen Notiz.",
+            es: "Una respuesta a este correo se convierte en una nota interna.",
+            fr: "Une réponse à cet e-mail devient une note interne."
+        )
+    }
+
+    var answerHint: String {
+        language.choose(
+            en: "A reply to this email is sent to the requester, unless you write “\(AgentReply.noteMark)” in it.",
+            de: "Eine Antwort geht an die anfragende Person, außer sie enthält “\(AgentReply.noteMark)”.",
+            es: "Una respuesta se envía al solicitante, salvo que contenga “\(AgentReply.noteMark)”.",
+            fr: "Une réponse est envoyée au demandeur, sauf si elle contient “\(AgentReply.noteMark)”."
+        )
+    }
+
+    var held: String {
+        language.choose(
+            en: "The requester has not received your reply.\nReview it:",
+            de: "Die anfragende Person hat Ihre Antwort nicht erhalten.\nAntwort prüfen:",
+            es: "El solicitante no ha recibido su respuesta.\nRevisarla:",
+            fr: "Le demandeur n’a pas reçu votre réponse.\nLa vérifier :"
+        )
+    }
+}

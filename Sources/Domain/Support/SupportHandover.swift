@@ -1,0 +1,57 @@
+internal import DomainAccounts
+internal import DomainConfiguration
+internal import DomainCore
+internal import KVStore
+
+/// Returns a former agent's active cases to their teams. It notifies nobody, because there may be hundreds.
+enum SupportHandover {
+    private static let pageSize = 25
+
+    /// Reads the whole queue. In the assignee's own list, a case moves when its deadline changes.
+    static func sweep(_ settings: ClusterSettings) -> RightsSweep {
+        .handover("support-cases") { role, cursor, run in
+            guard role.organization == nil else { return nil }
+            let request = PageRequest(limit: pageSize, after: cursor)
+            let page = try await run.snapshot.page(SupportCase.active, under: SupportKeys.queue, request)
+            let ids = page.items.map(\.record).filter { $0.assignee == role.user }.map(\.id)
+            return ({ try await unassign(ids, from: role.user, settings, in: $0) }, page.next)
+        }
+    }
+
+    private static func unassign(
+        _ ids: [SupportCaseID],
+        from agent: UserID,
+        _ settings: ClusterSettings,
+        in txn: Transaction
+    ) async throws {
+        guard !ids.isEmpty, try await txn.isFormerAgent(agent) else { return }
+        for id in ids {
+            guard let found = try await txn.supportCase(id)?.record, found.assignee == agent else { continue }
+            var editor = try await SupportCaseEditor(found, settings, in: txn)
+            editor.current.assignee = nil
+            try editor.record(.edited, by: nil, keepsStatus: true)
+            try await editor.save()
+        }
+    }
+
+    /// Starts the handovers of agents who left at an earlier feature level.
+    static let scan = BackfillScan(Backfill("former-agents", since: .handovers), over: SupportCase.table) {
+        rows,
+        _,
+        database in
+        let cases = try rows.map { try ScannedEntry($0).record(SupportCase.self) }
+        for agent in Set(cases.filter(\.status.isActive).compactMap(\.assignee)).sorted() {
+            _ = try await database.transact { txn in
+                if try await txn.isFormerAgent(agent) { try await txn.handOverWork(of: agent, in: nil) }
+            }
+        }
+    }
+}
+
+extension RecordView {
+    /// False for an operator account, whose roles are not stored.
+    func isFormerAgent(_ id: UserID) async throws -> Bool {
+        guard try await user(id) != nil else { return try await isErased(id) }
+        return try await !isAgent(id, for: .standingGrant)
+    }
+}

@@ -1,0 +1,49 @@
+import Domain
+import HTTPTypes
+import KVStore
+import ModelStore
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APITestSupport
+
+/// A case that needs work is always in somebody's queue.
+@Suite struct SupportHandoverTests {
+    @Test(arguments: ["close", "wait"]) func aMergeReopensItsTarget(step: String) async throws {
+        try await SupportScene.run { scene in
+            let target = try await scene.raise()
+            for step in ["claim", step] { try await scene.post("\(target)/\(step)", as: scene.hana) }
+            try await scene.merge(scene.raise("Again"), into: target)
+            expect(try await scene.status(target) == "open")
+            expect(try await scene.notices(of: scene.hana).contains("[#1001] The case was reopened"))
+        }
+    }
+
+    @Test(arguments: [false, true]) func aFormerAgentsCasesReturnToTheQueue(isBlocked: Bool) async throws {
+        try await SupportScene.run { scene in
+            let (open, closed, claimed) = try await (scene.raise("A"), scene.raise("B"), scene.raise("C"))
+            for path in [open, closed, claimed] { try await scene.post(path + "/claim", as: scene.hana) }
+            try await scene.post(closed + "/close", as: scene.hana)
+            let user = "/v1/users/\(scene.hana.id)"
+            if isBlocked {
+                _ = try await scene.client.send(.post, user + "/block", body: "{}")
+            } else {
+                let version = try await scene.client.send(.get, user).headers[.eTag] ?? ""
+                _ = try await scene.client.send(
+                    .put,
+                    user + "/roles",
+                    [.ifMatch: version],
+                    body: #"{"roles": ["donor"]}"#
+                )
+            }
+            expect(try await scene.post(claimed + "/claim", as: scene.gil).status == 200)
+            try await scene.pass()
+            expect(
+                try await scene.list("assigneeId", SupportScene.cases, as: scene.gil) == [scene.gil.id, scene.hana.id]
+            )
+            try await scene.say("Once more", in: closed, as: scene.jo)
+            expect(try await scene.list("assigneeId", SupportScene.cases, as: scene.gil) == [scene.gil.id])
+        }
+    }
+}

@@ -1,0 +1,133 @@
+import Domain
+import FoundationEssentials
+import HTTPTypes
+import KVStore
+import MailParsing
+import ModelStore
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APITestSupport
+
+/// A guess about a mail neither discards nor discloses it.
+@Suite struct UncertainMailTests {
+    private let ada = SupportScene.ada
+    private let gil = "gil@example.org"
+    private let rule = "Resent-From: help@example.org\nAuto-Submitted: auto-generated"
+
+    /// The samples that are dropped, with the reason.
+    private static let dropped = [
+        "postfix-bounce.eml": "A report on a mail that is not a case's may quote a password reset."
+    ]
+
+    @Test(arguments: [false, true]) func everySampleIsKept(isForwarded: Bool) async throws {
+        let tests = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
+        let folder = tests.appending(path: "MailParsingTests/Fixtures")
+        let names = try FileManager.default.contentsOfDirectory(atPath: folder.path).filter { $0.hasSuffix(".eml") }
+        #expect(names.count >= 14)
+        try await SupportScene.withInbound { scene in
+            for name in names.sorted() {
+                let sample = String(decoding: try Data(contentsOf: folder.appending(path: name)), as: UTF8.self)
+                    .replacing("answer@gala.example.org", with: "receipt." + scene.ownAddress)
+                let response = try await scene.receive((isForwarded ? rule + "\n" : "") + sample)
+                let isKept = response.json["caseId"].string != nil || response.json["heldId"].string != nil
+                #expect(response.status == 200 && isKept == (Self.dropped[name] == nil), "\(name): \(response.text)")
+            }
+        }
+    }
+
+    @Test func aForwardedReplyReopensItsCaseButAVacationReplyDoesNot() async throws {
+        try await SupportScene.withInbound { scene in
+            let (path, reply) = (try await scene.mail("Hello"), "In-Reply-To: <first@example.com>\n")
+            try await scene.post(path + "/close", as: scene.gil)
+            try await scene.mail("Away", reply + "X-Apple-Action: VACATION")
+            expect(try await scene.status(path) == "closed")
+            try await scene.mail("Still missing", reply + rule)
+            expect(try await scene.status(path) == "open")
+            expect(try await scene.notices(of: scene.gil).contains("[#1001] New message"))
+        }
+    }
+
+    @Test func automaticRepliesToAccountMailAreDropped() async throws {
+        try await SupportScene.withInbound { scene in
+            let welcome = try await scene.lastMail(to: "joe@example.org")
+            let replies = [(welcome.messageID ?? "", "Away"), ("unknown." + scene.ownAddress, welcome.text)]
+            for header in [rule, "Auto-Submitted: auto-replied"] {
+                for (id, text) in replies {
+                    let response = try await scene.receive(
+                        "From: joe@example.org\n\(header)\nIn-Reply-To: <\(id)>\n\n\(text)"
+                    )
+                    #expect(response.text == #"{"result":"ignored"}"#)
+                }
+            }
+        }
+    }
+
+    @Test func spamIsHeldAndItsReleaseReopensItsCase() async throws {
+        try await SupportScene.withInbound { scene in
+            let path = try await scene.mail("Hello")
+            try await scene.post(path + "/close", as: scene.gil)
+            let before = try await scene.notices(of: scene.gil)
+            let held = try await scene.hold("From: \(ada)\nX-Spam-Flag: YES\nSubject: [#1001]\n\nMoney!")
+            expect(try await scene.notices(of: scene.gil) == before)
+            try await scene.post("\(SupportScene.held)/\(held)/release", as: scene.gil)
+            expect(try await scene.status(path) == "open")
+        }
+    }
+
+    @Test func anAgentsReplyIsCutAtTheMarkerAndANoteStaysInternal() async throws {
+        try await SupportScene.withInbound { scene in
+            try await scene.pass()
+            let path = try await scene.mail("What does\n#note mean?")
+            let notice = try await scene.lastMail(to: gil)
+            let to = "To: \(notice.replyTo?.address ?? "")"
+            let histories = [
+                "On Monday, Gala wrote:\n> " + notice.text.replacing("\n", with: "\n> "),
+                "From: Gala\nSent: Monday\n\n" + notice.text,
+            ]
+            let transfer = "We got:\nFrom: A. King\nDate: 1 March\n\nIs it yours?"
+            for (history, header) in zip(histories, [to, to + "\n" + rule]) {
+                try await scene.mail("\(transfer)\n\n\(history)", from: gil, header)
+                let answer = try await scene.lastMessage(path)
+                #expect(answer["text"].string == transfer && answer["internal"] == .bool(false))
+                try await scene.mail("Hm\n\n\(history)\n\n#note This may be fraud", from: gil, header)
+                let note = try await scene.lastMessage(path)
+                #expect(note["text"].string?.hasSuffix("fraud") == true && note["internal"] == .bool(true))
+            }
+            for header in [rule, "X-Apple-Action: VACATION"] {
+                _ = try await scene.hold("From: \(gil)\n\(to)\n\(header)\n\nAway \(header.count)")
+            }
+        }
+    }
+
+    @Test func heldAnswersAreReleasedIntoTheirCase() async throws {
+        try await SupportScene.withInbound { scene in
+            try await scene.pass()
+            let path = try await scene.raise()
+            let to = "To: \(try await scene.lastMail(to: gil).replyTo?.address ?? "")"
+            let second = try await scene.hold("From: gil@example.net\n\(to)\n\nFrom home")
+            expect(try await scene.lastMail(to: gil).subject == "[#1001] Your reply was held")
+            let quoting = try await scene.hold("From: \(gil)\n\(to)\n\nNo\n\n> A secret")
+            for id in [second, second, quoting] {
+                let released = try await scene.post("\(SupportScene.held)/\(id)/release", as: scene.gil)
+                #expect(released.json["id"].string == SupportScene.id(in: path), "\(released.text)")
+            }
+            let edited = try await scene.hold("From: \(gil)\n\(to)\n\nYes\n\n> A secret")
+            let browser = try await scene.browser(of: scene.gil)
+            _ = try await browser.send(browser.open("/support/held").form(), ["answer": edited, "text": "Yes"])
+            expect(
+                try await scene.list("text", path + "/messages", as: scene.jo) == ["About Help", "From home", "Yes"]
+            )
+            expect(try await !scene.get(path + "/messages", as: scene.jo).text.contains("secret"))
+        }
+    }
+}
+
+extension SupportScene {
+    /// Returns the id under which a mail is held.
+    fileprivate func hold(_ mail: String) async throws -> String {
+        let response = try await receive(mail)
+        return try #require(response.json["heldId"].string, "\(response.text)")
+    }
+}

@@ -1,0 +1,33 @@
+import MailParsing
+import Testing
+
+/// A reply is cut only at the marker.
+@Suite struct MarkedReplyTests {
+    private static let transfer = "The bank wrote:\n\nFrom: A. King\nDate: 1 March\n\nIs that yours?"
+
+    @Test(arguments: [
+        "", "On Mon, 1 Mar 2027, Gala <\ngala@example.org> wrote:\n\n> MARK\n> Old",
+        "> On 1 Mar 2027, Gala wrote:\n>\n> MARK\n> Old",
+        "________\nFrom: Gala <gala@example.org>\nSent: Monday\nSubject: [#1001] Help\n\nMARK\n\nOld",
+    ])
+    func keepsAllThatTheSenderWrote(history: String) {
+        let reply = MarkedReply(history.isEmpty ? Self.transfer : Self.transfer + "\n\n" + history, marker: "MARK")
+        #expect(reply.text == Self.transfer && !reply.isDoubtful)
+    }
+
+    @Test func keepsTextBelowTheQuotation() {
+        let reply = MarkedReply(
+            "On Monday, Gala wrote:\n> MARK\n> When?\n\nToday.\n\n> Where?\n\nHere.",
+            marker: "MARK"
+        )
+        #expect(reply.text == "Today.\n\nHere." && !reply.isDoubtful)
+    }
+
+    @Test(arguments: [
+        "Yes\n\n> Old", "Yes\n\nFrom: Hana <hana@example.org>\nDate: Monday\n\nOld",
+        "Yes\n\nOn 1 March, Hana wrote:\nOld",
+        "Yes\n\nFrom: Hana\nSent: Monday\n\nA secret\n\nFrom: Gala\nSent: Monday\n\nMARK\nOld",
+        "From: Gala\nSent: Monday\n\nMARK\nWhen? Today.",
+    ])
+    func doubtsAnyOtherQuotation(text: String) { #expect(MarkedReply(text, marker: "MARK").isDoubtful) }
+}
