@@ -8,6 +8,7 @@ extension GiftImports {
         /// Replace all of ``ImportColumn/basic`` and ``ImportColumn/extra``. The indexes start at 0.
         package var columns: [ImportColumn: Int]?
         package var extraColumns: [ImportColumn: Int]?
+        package var textColumns: ImportLayout.TextColumns?
         package var dateOrder: ImportDate.Order?
         package var decimalMark: ImportLayout.DecimalMark?
         /// Ticks and unticks values and rows. The others stay as they are.
@@ -142,6 +143,7 @@ extension ImportLayout {
         chooseColumns(correction, &errors)
         rules?.choose(correction, listed: listed, &errors)
         try errors.finish()
+        chosenTextColumns = correction.textColumns ?? chosenTextColumns
         dateOrder = correction.dateOrder ?? dateOrder
         decimalMark = correction.decimalMark ?? decimalMark
     }

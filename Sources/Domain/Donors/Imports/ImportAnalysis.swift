@@ -65,7 +65,7 @@ struct ImportAnalysis {
         let statement = StatementColumns(layout)
         let hasDonor =
             [ImportColumn.name, .firstName, .lastName].contains { layout.columns[$0] != nil }
-            || statement.isStatement && statement.descriptionIndex != nil
+            || statement.isStatement && statement.descriptionIndex ?? statement.partyIndex != nil
         let missing = [
             layout.columns[.amount] == nil ? "the amount" : nil, layout.columns[.date] == nil ? "the date" : nil,
             hasDonor || layout.hasChosenColumns ? nil : "the donor's name",

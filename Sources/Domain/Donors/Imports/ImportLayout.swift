@@ -29,13 +29,17 @@ package struct ImportLayout: Record, Hashable {
     package internal(set) var rules: ImportRules?
     /// Nil if the file begins in UTF-8, or is not planned.
     package internal(set) var encoding: LegacyEncoding?
+    /// Only of a statement. See ``textColumns``.
+    var chosenTextColumns: TextColumns?
     package var unknownFields = UnknownFields()
 
     /// The indexes of the columns that have no effect.
     package var unusedColumns: [Int] {
         let used = Set(columns.values).union(rules?.filters.map(\.column) ?? [])
-        let description = StatementColumns(self).descriptionIndex
-        return headers.indices.filter { !used.contains($0) && $0 != description }
+        let statement = StatementColumns(self)
+        return headers.indices.filter {
+            !used.contains($0) && $0 != statement.descriptionIndex && $0 != statement.partyIndex
+        }
     }
 
     package func title(ofColumn index: Int) -> String {
@@ -152,6 +156,7 @@ package struct ImportLayout: Record, Hashable {
         decimalMark = try reader.choice(ifPresent: 8)
         rules = try reader.record(ifPresent: 9)
         encoding = try reader.choice(ifPresent: 10)
+        chosenTextColumns = try reader.record(ifPresent: 11)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -165,5 +170,6 @@ package struct ImportLayout: Record, Hashable {
         writer.choice(8, decimalMark)
         writer.record(9, rules)
         writer.choice(10, encoding)
+        writer.record(11, chosenTextColumns)
     }
 }

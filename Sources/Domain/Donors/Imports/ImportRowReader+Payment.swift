@@ -156,6 +156,7 @@ extension ImportRowReader {
         let (first, last) = (cell(.firstName, cells), cell(.lastName, cells))
         let parts = [first, last].filter { !$0.isEmpty }.joined(separator: " ")
         var name = prefersNameParts && !parts.isEmpty ? parts : filled(.name, cells) ?? parts
+        if name.isEmpty { name = statement.party(in: cells) }
         var isCompany = Self.companyTypes.contains(cell(.donorType, cells).searchable)
         if let company = filled(.company, cells), name.isEmpty || isCompany || prefersCompany {
             (name, isCompany) = (company, true)

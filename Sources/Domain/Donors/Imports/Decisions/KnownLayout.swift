@@ -38,7 +38,8 @@ struct KnownLayout: Record {
 
     /// Prepares the layout of a new file.
     func apply(to layout: inout ImportLayout) {
-        layout.rules?.isBank = isBank
+        if layout.rules?.isBank == nil { layout.rules?.isBank = isBank }
+        layout.chosenTextColumns = answered?.chosenTextColumns
         guard let answered, let rules = answered.rules else { return }
         layout.rules?.choices = rules.choices
         guard answered.hasChosenColumns || rules.hasChosenExtraColumns else { return }

@@ -28,19 +28,23 @@ extension ImportRowReader {
     ///
     /// They do not depend on the cause, the file's encoding and notations, or the order of its columns.
     func content(of reading: RowClassifier.Reading, _ cells: [String]) -> [UInt8]? {
-        guard let payment = reading.payment else { return nil }
+        reading.payment.map { content(of: $0, isUnpaid: reading.role == .unpaid, cells) }
+    }
+
+    func content(of payment: ImportedPayment, isUnpaid: Bool, _ cells: [String]) -> [UInt8] {
         let (entry, id) = (payment.entry, payment.transactionID ?? "")
         let day = !id.isEmpty && TransactionSlots.isFromGateway(id) ? 0 : payment.writtenDate.daysSince1970
         var bytes: [UInt8] = []
         bytes.reserveCapacity(96)
-        bytes.append(reading.role == .unpaid ? 2 : payment.isNegative ? 1 : 0)
+        bytes.append(isUnpaid ? 2 : payment.isNegative ? 1 : 0)
         bytes += currency.code.utf8
         withUnsafeBytes(of: (Int64(day).bigEndian, entry.amount.bigEndian)) { bytes += $0 }
         bytes.appendFolded(statement.account(in: cells))
         // Two platforms may both number their payments from 1.
         if id.utf8.count >= 8 { return bytes + id.utf8 }
         let note = statement.hasBankHeaders && entry.note != payment.description ? entry.note : nil
-        for text in [entry.donor?.name, payment.description, entry.donor?.email, entry.reference, note, id] {
+        let name = statement.partyIndex == nil ? entry.donor?.name : nil
+        for text in [name, payment.description, entry.donor?.email, entry.reference, note, id] {
             if let text { bytes.appendFolded(text) }
         }
         return bytes

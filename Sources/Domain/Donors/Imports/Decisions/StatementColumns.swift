@@ -1,11 +1,12 @@
 internal import DomainCore
 
-/// The columns that only a bank statement has. They are found by their headers, and cannot be chosen.
+/// The columns that only a bank statement has. Stored digests depend on the description and the account.
 struct StatementColumns {
     private static let balances = ImportVocabulary.set("balance saldo solde kontostand")
     private static let accounts = ImportVocabulary.set(
         "accountnumber account auftragskonto ibanauftragskonto rekening numerodecompte"
     )
+    private static let parties = ImportVocabulary.set("namezahlungsbeteiligter partnername naamtegenpartij")
     /// Earlier ones are preferred.
     private static let descriptions = """
         transactiondescription description narrative transactiondetails details memo verwendungszweck \
@@ -22,6 +23,8 @@ struct StatementColumns {
     /// Whether staff have said that the file is their bank's or, until they answer, whether its headers suggest it.
     private(set) var isStatement = false
     private(set) var descriptionIndex: Int?
+    /// The other party's name, if ``ImportColumn`` does not know its header. It is no part of a line's identity.
+    private(set) var partyIndex: Int?
     private var balanceIndex: Int?
     private var accountIndex: Int?
 
@@ -36,13 +39,18 @@ struct StatementColumns {
         hasBankHeaders = isSuggested && layout.columns[.email] == nil
         isStatement = rules.isBank ?? hasBankHeaders
         guard isStatement || hasBankHeaders else { return }
-        balanceIndex = balance
+        balanceIndex = balance ?? titles.firstIndex(of: "runningbal")
+        if [ImportColumn.name, .firstName, .lastName].allSatisfy({ layout.columns[$0] == nil }) {
+            partyIndex = titles.firstIndex(where: Self.parties.contains)
+        }
         accountIndex = titles.firstIndex(where: Self.accounts.contains)
         descriptionIndex = Self.descriptions.compactMap { titles.firstIndex(of: $0) }.first
         if descriptionIndex == layout.columns[.name] { descriptionIndex = nil }
     }
 
     func description(in cells: [String]) -> String { cell(descriptionIndex, cells) }
+
+    func party(in cells: [String]) -> String { cell(partyIndex, cells) }
 
     func balance(in cells: [String]) -> String { cell(balanceIndex, cells) }
 

@@ -1,0 +1,136 @@
+internal import DomainCore
+
+/// A movement that a bank statement lists.
+struct StatementEntry {
+    let line: Int
+    /// The bank's words about the payer and the purpose.
+    let text: String
+    /// See ``ImportRowReader/content(of:_:)``.
+    let content: [UInt8]
+    /// It has a donor only if the file states the payer's name by itself. Any other text is its description.
+    let payment: ImportedPayment
+
+    var date: CalendarDate { payment.entry.date }
+    /// Negative if the money went out.
+    var amount: Int64 { payment.isNegative ? -payment.entry.amount : payment.entry.amount }
+    var payer: String? { payment.entry.donor?.name }
+}
+
+/// Reads the rows of a bank statement. Unlike ``RowClassifier``, it does not judge what the money is.
+struct StatementReader {
+    enum Outcome {
+        case line(StatementEntry)
+        case error(ImportPreview.LineError)
+    }
+
+    private static let maxTextScalars = 500
+    private static let textLimits: KeyValuePairs<ImportColumn, Int> = [
+        .name: ContactDetails.nameCharacters, .reference: OfflineGift.referenceCharacters,
+        .note: OfflineGift.noteCharacters,
+    ]
+    /// `Unpaid` and `Returned` are missing on purpose: such a line has moved money.
+    private static let unbookedWords = ImportVocabulary.set(
+        "pending declined reverted failed vorgemerkt ausstehend pendiente attente"
+    )
+    /// Some banks put their whole description under `Name`. These words give it away.
+    private static let bankWords = ImportVocabulary.set(
+        "zelle ach electronic deposit withdrawal pmt payment transfer cheque cheques chq unpaid"
+    )
+
+    private let reader: ImportRowReader
+    private let payerIndex: Int?
+    private let textIndexes: [Int]
+    private let statusIndexes: [Int]
+
+    init(_ layout: ImportLayout, in currency: Currency, at now: Instant) {
+        reader = ImportRowReader(layout, in: currency, at: now)
+        let columns = layout.textColumns
+        let others = [ImportColumn.reference, .chequeNumber, .note].map { layout.columns[$0] }
+        payerIndex = columns.payer
+        textIndexes = ([columns.payer, columns.description] + others).compactMap(\.self)
+        statusIndexes = layout.headers.indices.filter {
+            HeaderHint(layout.headers[$0]) == .filter(.status) || layout.headers[$0].searchWords == ["info"]
+        }
+    }
+
+    /// Returns nil for a row that has moved no money: a header, a balance, or a pending or declined payment.
+    func read(_ row: CSVRows.Row) -> Outcome? {
+        let failure = { Outcome.error(.init(line: row.line, column: $0, detail: $1)) }
+        guard let cells = row.cells else {
+            return failure(nil, "The row has an unclosed quotation mark, or is too long.")
+        }
+        guard cells != reader.layout.headers, hasMovedMoney(cells) else { return nil }
+        do {
+            return .line(try entry(cells, line: row.line))
+        } catch let error as ImportRowReader.Invalid {
+            return failure(error.column, error.detail)
+        } catch {
+            return failure(nil, "The date or the amount can be read in two ways.")
+        }
+    }
+
+    private func hasMovedMoney(_ cells: [String]) -> Bool {
+        let amounts = [ImportColumn.amount, .debit].map { reader.cell($0, cells) }
+        let hasAmount = amounts.contains {
+            !ImportRowReader.blanks.contains($0) && TypedAmount.parse($0, in: reader.currency) != .amount(0)
+        }
+        let status = values(at: statusIndexes, cells).flatMap(\.searchWords)
+        return hasAmount && !status.contains(where: Self.unbookedWords.contains)
+    }
+
+    private func entry(_ cells: [String], line: Int) throws -> StatementEntry {
+        var payment = try reader.payment(truncated(cells))
+        payment.isNegative = payment.isNegative || isMarkedOutgoing(cells)
+        (payment.isDebit, payment.entry.method) = (payment.isNegative, .transfer)
+        let content = reader.content(of: payment, isUnpaid: false, cells)
+
+        let hasNameParts = payerIndex == nil && reader.layout.columns[.lastName] != nil
+        let payer = hasNameParts ? payment.entry.donor?.name : payer(in: cells)
+        if payer != payment.entry.donor?.name { payment.entry.donor = payer.map { ContactDetails(name: $0) } }
+        let rest = values(at: textIndexes, cells).filter { $0 != payer }
+        payment.description = rest.isEmpty ? nil : Self.joined(rest)
+        let text = Self.joined([payer].compactMap(\.self) + rest)
+        return StatementEntry(line: line, text: text, content: content, payment: payment)
+    }
+
+    private func isMarkedOutgoing(_ cells: [String]) -> Bool {
+        (reader.layout.rules?.filters ?? []).contains {
+            $0.column < cells.count && $0.value(of: cells[$0.column])?.meaning == .outgoing
+        }
+    }
+
+    private func payer(in cells: [String]) -> String? {
+        guard let payerIndex, let name = values(at: [payerIndex], cells).first,
+            name.unicodeScalars.count <= ContactDetails.nameCharacters, name.count(where: \.isNumber) < 4,
+            !name.searchWords.contains(where: Self.bankWords.contains),
+            !ImportRowReader.anonymousNames.contains(name.searchable)
+        else { return nil }
+        return name
+    }
+
+    /// Staff cannot shorten a bank's text, so a long one is no error.
+    private func truncated(_ cells: [String]) -> [String] {
+        var cells = cells
+        for (column, limit) in Self.textLimits {
+            guard let index = reader.layout.columns[column], index < cells.count, cells[index].count > limit else {
+                continue
+            }
+            cells[index] = String(cells[index].unicodeScalars.prefix(limit))
+        }
+        return cells
+    }
+
+    /// Returns the distinct cells that are not blank, without the padding of fixed-width fields.
+    private func values(at indexes: [Int], _ cells: [String]) -> [String] {
+        var found: [String] = []
+        for index in indexes where index < cells.count {
+            let value = cells[index].split(whereSeparator: \.isWhitespace).joined(separator: " ")
+            if !ImportRowReader.blanks.contains(value.lowercased()), !found.contains(value) { found.append(value) }
+        }
+        return found
+    }
+
+    private static func joined(_ texts: [String]) -> String {
+        String(texts.joined(separator: " · ").unicodeScalars.prefix(maxTextScalars))
+    }
+}
