@@ -217,6 +217,7 @@ extension Meetings {
             throw DomainError.invalid("/attendees", "unknown-user", "must not name a user who has left")
         }
         try await txn.save(attendee, replacing: known)
+        if known != nil { try await txn.supersedeWithdrawals(from: view.meeting) }
         txn.put(MeetingIndexEntry(view.meeting, attendee: attendee.id), at: candidate.indexKey)
         return (attendee, true)
     }

@@ -147,6 +147,8 @@ extension Meetings {
                 (attendee.answeredAt, attendee.occurrenceAnswers) = (try await txn.now(), [])
             }
             if old.user == nil, let indexKey = old.indexKey { txn.delete(indexKey) }
+            // A later invitation of this address cannot tell that it was removed before.
+            if old.isRemoved { try await txn.supersedeWithdrawals(from: meeting) }
             for message in try await txn.messages(of: id, in: meeting.id) { try await txn.remove(message) }
             try await txn.put(attendee, replacing: old, in: meeting)
         }

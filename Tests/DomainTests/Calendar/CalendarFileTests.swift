@@ -106,14 +106,27 @@ import Testing
         let series = MeetingTimetable(try Self.meeting("2027-03-27T02:30", "FREQ=DAILY")).series
         #expect(reply.uid == "meeting-7@gala" && reply.sequence == 2)
         #expect(reply.answers == [.init(address: "ada@example.org", answer: .maybe)])
-        #expect(reply.occurrence?.local(in: series).description == "2027-03-28T02:30")
+        #expect(reply.occurrence?.local(in: series)?.description == "2027-03-28T02:30")
+    }
+
+    @Test(arguments: [
+        ("TZOFFSETTO:-0800\n", "FREQ=DAILY", "2027-03-09T02:30"),
+        ("TZOFFSETTO:+1400\n", "FREQ=DAILY", "2027-03-08T02:30"),
+        ("", "FREQ=WEEKLY", "2027-03-09T02:30"), ("", "FREQ=DAILY", "ambiguous"),
+    ])
+    func aWindowsZoneMayBeOnAnotherDay(offset: String, rule: String, expected: String) throws {
+        let text = Self.reply.replacing("20270328T033000", with: "20270308T163000")
+            .replacing("END:VTIMEZONE", with: offset + "END:VTIMEZONE")
+        let series = MeetingTimetable(try Self.meeting("2027-03-02T02:30", rule)).series
+        let found = CalendarReply.parse(text).first?.occurrence?.local(in: series)
+        #expect((found?.description ?? "ambiguous") == expected)
     }
 
     @Test(arguments: [
         ("REPLY", "COUNTER"), ("20270328T033000", "soon"), ("SEQUENCE:2", "SEQUENCE:x"), ("TENTATIVE", ""),
     ])
     func anUnclearReplyIsNoAnswer(old: String, new: String) {
-        #expect(CalendarReply.parse(Self.reply.replacing(old, with: new)).isEmpty)
+        #expect(CalendarReply.parse(Self.reply.replacing(old, with: new)).map(\.answers) == [[]])
     }
 
     @Test func damagedRepliesNeverGiveASecondAnswer() {

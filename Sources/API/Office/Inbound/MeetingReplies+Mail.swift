@@ -3,20 +3,17 @@ internal import MailParsing
 
 extension MeetingReplies {
     /// Returns whether a meeting has taken a mail: as a calendar's answer, or as a message to its organizers.
-    func take(_ mail: ParsedMail) async throws -> Bool {
+    func take(_ parsed: ParsedMail) async throws -> Bool {
+        // A notification of a message must not become another message.
+        if parsed.isNotification { return false }
+        var mail = Mail(recipients: parsed.recipients)
+        mail.sender = parsed.from?.address
+        mail.subject = parsed.subject
+        mail.text = parsed.text
         // Gmail sends the same reply as a part and as a file, so the first is enough.
-        if let calendar = mail.calendars.first, try await take(recipients: mail.recipients, calendar: calendar) {
-            return true
-        }
-        // Only a person's own reply may give the organizers their address.
-        if mail.isAutomatic { return isReply(to: mail.recipients) }
-        // The quoted invitation stays, because an answer may be typed between its lines.
-        let text = mail.text.isEmpty ? mail.subject : mail.text
-        return try await take(
-            recipients: mail.recipients,
-            text: text,
-            files: mail.files.map(\.name),
-            from: mail.from?.address
-        )
+        mail.calendar = parsed.calendars.first
+        mail.files = parsed.files.map(\.name)
+        mail.isAutomatic = parsed.isAutomatic
+        return try await take(mail)
     }
 }

@@ -16,8 +16,13 @@ extension CalendarEntry {
     init(_ meeting: Meeting, sender: String, in snapshot: Snapshot) async throws {
         let name = try await snapshot.name(of: meeting.organization)
         self.init(meeting: meeting, organizer: Party(name: name, address: sender), stamp: meeting.updatedAt)
+        let remembering = snapshot.remembering()
+        for occurrence in MeetingTimetable(meeting).heldWithEarlierDetails(limit: Self.maxNotesRead) {
+            held.append(occurrence.occurrence)
+            agendas[occurrence.occurrence] = try await remembering.agenda(of: occurrence, in: meeting)
+        }
         let now = LocalDateTime(minutesSince1970: Int(snapshot.timestamp.instant.milliseconds / 60_000))
-        let withNotes = meeting.changes.filter { $0.hasNotes && !$0.isCancelled }
+        let withNotes = meeting.changes.filter { $0.hasNotes && !$0.isCancelled && !held.contains($0.occurrence) }
         let distance = { (change: OccurrenceChange) in
             abs((change.start ?? change.occurrence).minutesSince1970 - now.minutesSince1970)
         }
@@ -32,8 +37,8 @@ extension CalendarEntry {
 
     /// Returns the entry as an invitation, with an `ORGANIZER` address that identifies the attendee.
     ///
-    /// - Parameter cause: The time of the change that is announced. A removal changes neither the meeting nor its
-    ///   sequence, so only the `DTSTAMP` tells a calendar that the `CANCEL` is newer than the invitation.
+    /// - Parameter cause: The time of the change that is announced. A removal or an entered answer does not
+    ///   change the meeting, but needs a later `DTSTAMP`.
     func addressed(
         to attendee: MeetingAttendee,
         at address: String,
@@ -46,6 +51,7 @@ extension CalendarEntry {
             organizer: Party(name: organizer.name, address: replyAddress ?? organizer.address),
             stamp: [attendee.invitedAt, attendee.answeredAt, cause].compactMap(\.self).reduce(stamp, max),
             agendas: agendas,
+            held: held,
             recipient: (attendee, address)
         )
     }

@@ -14,6 +14,8 @@ struct CalendarEntry {
     let stamp: Instant
     /// The agendas of single occurrences.
     var agendas: [LocalDateTime: String] = [:]
+    /// The latest occurrences that were held before the series got its current details.
+    var held: [LocalDateTime] = []
     /// The only `ATTENDEE`, in an invitation.
     var recipient: (attendee: MeetingAttendee, address: String)?
 
@@ -23,7 +25,9 @@ struct CalendarEntry {
     private static let clockChangeYears = 5
     private static let maxClockChangeOccurrences = 100
 
-    var isCancelled: Bool { meeting.wasCancelled || recipient?.attendee.isRemoved == true }
+    var isCancelled: Bool { meeting.wasCancelled || isWithdrawn }
+
+    private var isWithdrawn: Bool { recipient?.attendee.isRemoved == true }
 
     /// Has no host name, because operators can change theirs and the `UID` must not change.
     static func uid(of meeting: MeetingID) -> String { "meeting-\(meeting)@gala" }
@@ -36,18 +40,19 @@ struct CalendarEntry {
         writer.component("VEVENT") { writer in
             writeIdentity(&writer)
             if let rule = timetable.series.rule {
-                writeSeries(rule, from: first, &writer)
+                writeSeries(rule, of: timetable.series, from: first, &writer)
             } else {
                 first.writeInUTC(&writer)
             }
             writeDetails(location: meeting.location, link: meeting.link, agenda: meeting.agenda, &writer)
             writeParties(for: nil, &writer)
         }
-        guard timetable.series.rule != nil else { return }
+        // The `CANCEL` of a whole series must have no `RECURRENCE-ID` (RFC 5546, section 3.2.5).
+        guard timetable.series.rule != nil, recipient == nil || !isCancelled else { return }
         let exceptions = exceptions(timetable)
         for occurrence in exceptions {
             let span = Span(occurrence.start, occurrence.startsAt, minutes: occurrence.durationMinutes, in: zone)
-            let agenda = (agendas[occurrence.occurrence] ?? meeting.agenda).map {
+            let agenda = self.agenda(of: occurrence).map {
                 Self.clipped($0, to: Self.exceptionCharacters / exceptions.count)
             }
             writer.component("VEVENT") { writer in
@@ -60,28 +65,42 @@ struct CalendarEntry {
         }
     }
 
+    /// An occurrence that was held never gets the series' later agenda, even if its own was not read.
+    private func agenda(of occurrence: MeetingOccurrence) -> String? {
+        let followsSeries = meeting.seriesDetails(forStart: occurrence.start).until == nil
+        return agendas[occurrence.occurrence] ?? (followsSeries ? meeting.agenda : nil)
+    }
+
     // MARK: Times
 
-    private func writeSeries(_ rule: RecurrenceRule, from first: Span, _ writer: inout CalendarWriter) {
+    private func writeSeries(
+        _ rule: RecurrenceRule,
+        of series: OccurrenceSeries,
+        from first: Span,
+        _ writer: inout CalendarWriter
+    ) {
         first.writeInZone(&writer)
         // Without its time in the rule, libical moves the whole series when the clock skips the first start.
         let time = first.isSkipped ? ";BYHOUR=\(first.local.hour);BYMINUTE=\(first.local.minute)" : ""
         writer.property("RRULE", rule.description + time)
-        for change in meeting.changes where change.isCancelled {
+        for change in meeting.changes where change.isCancelled && series.contains(change.occurrence) {
             writer.property("EXDATE", ["TZID": first.zone.name], change.occurrence.basicFormat)
         }
     }
 
     /// Returns the occurrences that need a `VEVENT` of their own, in the rule's order.
     private func exceptions(_ timetable: MeetingTimetable) -> [MeetingOccurrence] {
-        var times = Set(occurrencesAtClockChanges(timetable))
+        var times = Set(occurrencesAtClockChanges(timetable) + held)
         for change in meeting.changes {
             let differs =
                 change.start != nil || change.durationMinutes != nil || change.location != nil || change.link != nil
             if differs || agendas[change.occurrence] != nil { times.insert(change.occurrence) }
         }
         if let attendee = recipient?.attendee {
-            times.formUnion(attendee.occurrenceAnswers.map(\.occurrence).filter { status(for: $0) != status(for: nil) })
+            let answered = attendee.occurrenceAnswers.map { meeting.slot(onDateOf: $0.occurrence) }
+            // An occurrence that was moved back to the rule's time needs a new answer too.
+            let moved = meeting.changes.filter { $0.timeSequence != nil }.map(\.occurrence)
+            times.formUnion((answered + moved).filter { status(for: $0) != status(for: nil) })
         }
         times.subtract(meeting.changes.filter(\.isCancelled).map(\.occurrence))
         return times.sorted().compactMap(timetable.occurrence(at:))
@@ -106,9 +125,10 @@ struct CalendarEntry {
 
     private func writeIdentity(_ writer: inout CalendarWriter) {
         writer.property("UID", Self.uid(of: meeting.id))
-        writer.property("SEQUENCE", String(meeting.sequence))
+        writer.property("SEQUENCE", String(isWithdrawn ? meeting.withdrawalSequence : meeting.sequence))
         writer.property("DTSTAMP", stamp.basicFormat)
-        writer.property("STATUS", isCancelled ? "CANCELLED" : "CONFIRMED")
+        // The `CANCEL` for one attendee must have no status (RFC 5546, section 3.2.5).
+        if !isWithdrawn { writer.property("STATUS", isCancelled ? "CANCELLED" : "CONFIRMED") }
     }
 
     private func writeDetails(location: String?, link: String?, agenda: String?, _ writer: inout CalendarWriter) {
@@ -131,15 +151,12 @@ struct CalendarEntry {
             ],
             CalendarWriter.mailto(recipient.address)
         )
-        // A proposal of another time would reach nobody.
+        // A proposal of another time is only a message, which no `DECLINECOUNTER` answers.
         writer.property("X-MICROSOFT-DISALLOW-COUNTER", "TRUE")
     }
 
     private func status(for occurrence: LocalDateTime?) -> String {
-        guard let attendee = recipient?.attendee, !attendee.isOutdated(for: occurrence, in: meeting) else {
-            return MeetingAnswer.invited.participationStatus
-        }
-        return attendee.answer(for: occurrence).participationStatus
+        (recipient?.attendee.currentAnswer(for: occurrence, in: meeting) ?? .invited).participationStatus
     }
 
     static func clipped(_ text: String, to count: Int) -> String {

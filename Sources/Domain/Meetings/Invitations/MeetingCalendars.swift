@@ -1,4 +1,5 @@
 internal import DomainAccounts
+internal import DomainCalendar
 package import DomainCore
 internal import DomainNotifications
 internal import KVStore
@@ -104,7 +105,7 @@ package struct MeetingCalendars: Sendable {
         }
     }
 
-    /// Returns the meetings that a feed's owner has created, or is invited to and has not rejected.
+    /// Returns the meetings that a feed's owner hosts, or is invited to and has not rejected.
     ///
     /// - Parameter token: The last part of the feed's URL, with or without `.ics`.
     /// - Throws: `not-found`.
@@ -118,7 +119,7 @@ package struct MeetingCalendars: Sendable {
         var count = 0
         let remembering = snapshot.remembering()
         let views = ListCursor(pageSize: 100) { [filter] in try await meetings.list(filter, for: user, $0) }
-        for try await view in views where view.meeting.creator == user || !view.isRejected {
+        for try await view in views where view.meeting.host == user || !view.isRejected {
             guard count < Self.maxFeedMeetings, builder.byteCount < Self.maxFeedBytes else { break }
             builder.add(try await CalendarEntry(view.meeting, sender: settings.sender.address, in: remembering))
             count += 1
@@ -145,9 +146,13 @@ package struct MeetingCalendars: Sendable {
 }
 
 extension MeetingView {
-    /// Whether the reader has rejected every occurrence, at the meeting's present time.
+    /// Whether the reader has rejected the meeting at its present time, and no coming occurrence is an exception.
     fileprivate var isRejected: Bool {
-        guard let attendee, attendee.answer == .rejected, !attendee.isOutdated(in: meeting) else { return false }
-        return attendee.occurrenceAnswers.allSatisfy { $0.answer == .rejected }
+        guard let attendee, attendee.currentAnswer(for: nil, in: meeting) == .rejected else { return false }
+        let timetable = MeetingTimetable(meeting)
+        let answered = attendee.occurrenceAnswers.map { meeting.slot(onDateOf: $0.occurrence) }
+        return (answered + meeting.changes.map(\.occurrence)).compactMap(timetable.occurrence(at:)).allSatisfy {
+            $0.isCancelled || $0.endsAt <= now || attendee.currentAnswer(for: $0.occurrence, in: meeting) == .rejected
+        }
     }
 }

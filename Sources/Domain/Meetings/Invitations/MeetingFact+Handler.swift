@@ -23,7 +23,7 @@ extension MeetingFact {
                 if meetings.services.database.level >= .meetingRevisions { message.author = fact.actor }
                 return message
             }
-            let toAll: MeetingMessage
+            var toAll: MeetingMessage
             switch fact.change {
             case .invited(let ids): return try await fact.notify(ids, message(.invited), run)
             case .removed(let id): return try await fact.notify([id], message(.removed), run)
@@ -32,13 +32,18 @@ extension MeetingFact {
             case .answered(let id, let answer, let occurrence):
                 var answered = message(.answered, occurrence)
                 answered.answer = answer
-                return try await fact.notifyOrganizer(of: meeting, answered, about: id, meetings.organizers, run)
+                return try await fact.notifyOrganizer(of: meeting, answered, about: id, meetings, run)
             case .wrote(let id):
-                return try await fact.notifyOrganizer(of: meeting, message(.wrote), about: id, meetings.organizers, run)
-            case .changed(let occurrence): toAll = message(.changed, occurrence)
+                return try await fact.notifyOrganizer(of: meeting, message(.wrote), about: id, meetings, run)
+            case .changed(let occurrence):
+                toAll = message(.changed, occurrence)
+                let isOver = occurrence == nil && MeetingTimetable(meeting).isOver(at: toAll.createdAt)
+                if isOver, meetings.services.database.level >= .meetingDates { toAll.ending = .over }
             case .revised(let topic, let occurrence): toAll = message(.changed, occurrence, topic)
             case .cancelled(let occurrence): toAll = message(.cancelled, occurrence)
-            case .shortened: toAll = message(.changed)
+            case .shortened(let first, let isContinued):
+                toAll = message(isContinued ? .changed : .cancelled, first)
+                toAll.ending = isContinued ? .continued : .following
             case .reminder(let occurrence): toAll = message(.reminder, occurrence)
             case .feedbackDue(let occurrence): toAll = message(.feedback, occurrence)
             }
@@ -53,25 +58,31 @@ extension MeetingFact {
         return MeetingNoticeJob.schedule(message, to: attendees.map(\.record), except: actor, number: number, run)
     }
 
-    /// A creator who is no longer an organizer must not learn who attends. A written message then goes to an owner.
+    /// A host who is no longer an organizer must not learn who attends. If the meeting was not handed over yet, as
+    /// when they left before feature level 7, it gets its successor here.
     private func notifyOrganizer(
         of meeting: Meeting,
         _ message: MeetingMessage,
         about attendee: AttendeeID,
-        _ organizers: any Organizers,
+        _ meetings: Meetings,
         _ run: JobRun
     ) async throws -> JobChanges {
-        var candidates = [meeting.creator]
-        if message.kind == .wrote {
-            let owners = try await run.snapshot.staff(of: meeting.organization, atLeast: .owner)
-            candidates += owners.filter(\.isAccepted).map(\.user)
+        let (organization, snapshot) = (meeting.organization, run.snapshot)
+        let keepsHost = try await meetings.organizers.mayOrganize(meeting.host, for: organization, in: snapshot)
+        guard let user = keepsHost ? meeting.host : try await snapshot.successor(in: organization), user != actor
+        else { return { _ in } }
+        let job = MeetingNoticeJob(message, toOrganizer: user, about: attendee, number: number)
+        return { txn in
+            // An answer names the attendee, and erasure looks for that name only in the inboxes of hosts.
+            if !keepsHost, message.kind == .answered {
+                guard txn.level >= .meetingDates else { return }
+                let old = try await txn.meeting(meeting.id).record
+                var handedOver = old
+                handedOver.successors.append(user)
+                if old.host != user { try await txn.save(handedOver, replacing: old) }
+            }
+            try txn.schedule(job, at: job.home, due: run.now)
         }
-        for user in candidates where user != actor {
-            guard try await organizers.mayOrganize(user, for: meeting.organization, in: run.snapshot) else { continue }
-            let job = MeetingNoticeJob(message, toOrganizer: user, about: attendee, number: number)
-            return { txn in try txn.schedule(job, at: job.home, due: run.now) }
-        }
-        return { _ in }
     }
 }
 
@@ -134,7 +145,8 @@ struct MeetingFanOut: Job {
             // Somebody who was invited after the change has its result in their invitation.
             guard !attendee.isRemoved, attendee.invitedAt <= message.createdAt else { return false }
             if message.kind == .feedback { return attendee.answer(for: message.occurrence) == .accepted }
-            return message.kind != .reminder || attendee.answer(for: message.occurrence) != .rejected
+            return message.kind != .reminder
+                || attendee.currentAnswer(for: message.occurrence, in: meeting) != .rejected
         }
         if message.kind == .feedback, !attendees.isEmpty {
             let occurrence = message.occurrence ?? meeting.start

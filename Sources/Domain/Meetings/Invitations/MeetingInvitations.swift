@@ -26,9 +26,9 @@ enum MeetingInvitations {
         .delete(under: CalendarFeed.key(of:)),
     ]
 
-    /// Removes a user's name from the notifications that told creators of their answers.
+    /// Removes a user's name from the notifications that told hosts of their answers.
     ///
-    /// The cursor is a length, a place of that length among the user's invitations, and a cursor in the creator's inbox.
+    /// The cursor is a length, a place of that length among the user's invitations, and a cursor in the hosts' inboxes.
     @Sendable private static func eraseNameInAnswers(_ context: inout ErasureContext) async throws -> [UInt8]? {
         let invitations = MeetingKeys.invitations(of: context.user)
         let cursor = context.cursor ?? [0]
@@ -47,7 +47,7 @@ enum MeetingInvitations {
 
     /// Erases the first guest with one of the user's confirmed addresses, who thereby leaves the index.
     ///
-    /// The cursor is the guest's key, followed by a cursor in the creator's inbox until that inbox is done.
+    /// The cursor is the guest's key, followed by a cursor in the hosts' inboxes until those are done.
     @Sendable private static func eraseGuest(_ context: inout ErasureContext) async throws -> [UInt8]? {
         let prefixes = context.confirmedAddresses.map(MeetingKeys.invitations(to:))
         let guests = try await context.snapshot.page(MeetingAttendee.byAddress, under: prefixes, PageRequest(limit: 1))
@@ -63,20 +63,36 @@ enum MeetingInvitations {
         return try await eraseName(of: MeetingIndexEntry(guest), after: after, &context).map { key + $0 } ?? key
     }
 
-    /// Visits one page of the inbox of a meeting's creator.
+    /// No place in an inbox begins like this.
+    private static let successorMark = Array("successor".utf8)
+
+    /// Visits one page of the inbox of one of a meeting's hosts.
+    ///
+    /// The cursor is a place in the creator's inbox, or ``successorMark``, a host's position and a place in theirs.
     private static func eraseName(
         of entry: MeetingIndexEntry,
         after: [UInt8]?,
         _ context: inout ErasureContext
     ) async throws -> [UInt8]? {
-        let creator = try await context.snapshot.meeting(entry.meeting).record.creator
+        let hosts = try await context.snapshot.meeting(entry.meeting).record.hosts
+        var (position, place) = (0, after ?? [])
+        if place.starts(with: successorMark) {
+            position = place.dropFirst(successorMark.count).prefix(4).reduce(0) { $0 << 8 | Int($1) }
+            place = Array(place.dropFirst(successorMark.count + 4))
+        }
+        guard position < hosts.count else { return nil }
         let own = NoticeArgument(MeetingMessage.Argument.attendee, .text(entry.attendee?.description ?? ""))
-        return try await context.visitNotifications(of: creator, after: after) { stored, context in
+        let next = try await context.visitNotifications(of: hosts[position], after: place.isEmpty ? nil : place) {
+            stored,
+            context in
             guard stored.record.notice == Notices.meetingAnswered.rawValue, stored.record.facts.contains(own),
                 let erased = stored.record.erasing(where: { $0.name == MeetingMessage.Argument.attendeeName })
             else { return }
             context.replace(erased.key, version: stored.version, with: erased)
         }
+        if next == nil { position += 1 }
+        if position == 0 || position == hosts.count { return next }
+        return successorMark + withUnsafeBytes(of: UInt32(position).bigEndian) { Array($0) } + (next ?? [])
     }
 }
 

@@ -24,8 +24,10 @@ struct MeetingMail {
         let id = MeetingID(mail.subject.id)
         let page = "\(mail.settings.siteURL)/meetings/\(id)"
         var content = MailContent()
-        content.arguments["link"] = page
-        if mail.notice.rawValue == Notices.meetingAnswered.rawValue { return content }
+        if mail.notice.rawValue == Notices.meetingAnswered.rawValue {
+            content.arguments["link"] = page + (mail.occurrence.map { "/dates/\($0)" } ?? "")
+            return content
+        }
         guard let own = try await MeetingMail(mail, about: id) else { return nil }
         if own.uses(Notices.meetingMessage) { return try await own.relayedMessage(page: page) }
         guard own.isRelevant, try await !mail.snapshot.isBlocked(attendee: own.attendee) else { return nil }
@@ -38,7 +40,7 @@ struct MeetingMail {
         let token = mail.tokens.sign("rsvp", [id.rawValue, own.attendee.id.rawValue])
         let link = token.map { "\(mail.settings.siteURL)/rsvps/\($0)" } ?? page
         content.arguments["link"] = link + own.subpage
-        content.arguments["details"] = own.details(entry)
+        content.arguments["details"] = try await own.details(organizer: entry.organizer.name)
         if own.hasCalendarPart {
             let file = CalendarFile(
                 entry.addressed(to: own.attendee, at: mail.address, tokens: mail.tokens, because: own.createdAt)
@@ -60,10 +62,10 @@ struct MeetingMail {
         // A cancellation must not spread the texts once more.
         if isWithheld || attendee.record.isRemoved {
             (meeting.location, meeting.link, meeting.agenda, meeting.cancelReason) = (nil, nil, nil, nil)
-            meeting.changes = []
+            (meeting.changes, meeting.heldDetails) = ([], [])
         }
         let timetable = MeetingTimetable(meeting)
-        let occurrence = mail.text(MeetingMessage.Argument.occurrence).flatMap { LocalDateTime($0) }
+        let occurrence = mail.occurrence.map(meeting.slot(onDateOf:))
         (self.mail, self.meeting, self.attendee, self.timetable) = (mail, meeting, attendee.record, timetable)
         shown = occurrence.flatMap(timetable.occurrence(at:)) ?? timetable.current(at: mail.snapshot.timestamp.instant)
     }
@@ -76,6 +78,11 @@ struct MeetingMail {
         MeetingTopic.allCases.first { $0.name == mail.text(MeetingMessage.Argument.scope) }
     }
 
+    /// Whether the mail is about an occurrence that this meeting no longer has, or about the end of the series there.
+    private var isAboutDroppedDate: Bool {
+        mail.occurrence.map { !timetable.series.contains(meeting.slot(onDateOf: $0)) } ?? false
+    }
+
     private var hasCalendarPart: Bool {
         if let topic { return topic.isInCalendars && meeting.status == .scheduled }
         return [Notices.meetingInvited, Notices.meetingChanged, Notices.meetingCancelled].contains(where: uses)
@@ -84,7 +91,9 @@ struct MeetingMail {
     /// The page that has what the mail is about, below the meeting's.
     private var subpage: String {
         if uses(Notices.meetingFeedback) { return "/rate?date=\(shown.occurrence)" }
-        return topic != nil && mail.text(MeetingMessage.Argument.occurrence) != nil ? "/dates/\(shown.occurrence)" : ""
+        if mail.text(MeetingMessage.Argument.scope) == MeetingMessage.Ending.continued.name { return "/dates" }
+        // The page follows a date that has since gone to a later part.
+        return mail.occurrence.map { "/dates/\($0)" } ?? ""
     }
 
     /// Returns the mail that gives an organizer an attendee's message, unless it was erased or the role has ended.
@@ -118,13 +127,15 @@ struct MeetingMail {
         if isWithheld, !isCancellation || !meeting.wasCancelled && !attendee.isRemoved { return false }
         // The attendee was invited again.
         if mail.text(MeetingMessage.Argument.scope) == "attendee" { return attendee.isRemoved }
-        return !isReminder
-            || !attendee.isRemoved && !shown.isCancelled && shown.endsAt > mail.snapshot.timestamp.instant
+        guard isReminder else { return true }
+        return !attendee.isRemoved && !isAboutDroppedDate && !shown.isCancelled
+            && shown.endsAt > mail.snapshot.timestamp.instant
     }
 
-    private func details(_ entry: CalendarEntry) -> String {
+    private func details(organizer: String) async throws -> String {
         let labels = Labels(mail.language)
-        var lines = ["\(labels.organizer) \(DirectionalText.isolated(entry.organizer.name))"]
+        var lines = ["\(labels.organizer) \(DirectionalText.isolated(organizer))"]
+        if isAboutDroppedDate { return lines[0] }
         if meeting.wasCancelled || attendee.isRemoved || shown.isCancelled {
             if let reason = shown.cancelReason ?? meeting.cancelReason {
                 lines += [labels.reason] + Self.quoted(reason)
@@ -139,10 +150,17 @@ struct MeetingMail {
         if meeting.recurrence != nil { lines.append(labels.series ?? "Repeats: \(timetable.series.summary)") }
         if let location = shown.location { lines.append("\(labels.location) \(DirectionalText.isolated(location))") }
         if let link = shown.link { lines += [labels.link, link] }
-        if let agenda = entry.agendas[shown.occurrence] ?? meeting.agenda, !agenda.isEmpty {
+        if let agenda = try await mail.snapshot.agenda(of: shown, in: meeting), !agenda.isEmpty {
             lines += ["", labels.agenda] + Self.quoted(CalendarEntry.clipped(agenda, to: Self.maxAgendaCharacters))
         }
         return lines.joined(separator: "\n")
+    }
+}
+
+extension MailContext {
+    /// The occurrence of a series that the mail is about.
+    fileprivate var occurrence: LocalDateTime? {
+        text(MeetingMessage.Argument.occurrence).flatMap { LocalDateTime($0) }
     }
 }
 

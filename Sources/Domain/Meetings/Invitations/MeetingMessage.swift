@@ -33,6 +33,24 @@ struct MeetingMessage: Record, Hashable {
         }
     }
 
+    /// Why a changed meeting has no next start to announce. Needs feature level 7.
+    enum Ending: UInt64, Hashable, Sendable {
+        /// The occurrence and all after it are cancelled.
+        case following = 1
+        /// They are now a later part, which has its own invitation.
+        case continued = 2
+        /// All occurrences are in the past.
+        case over = 3
+
+        var name: String {
+            switch self {
+            case .following: "following"
+            case .continued: "continued"
+            case .over: "over"
+            }
+        }
+    }
+
     /// The names of the template arguments that code reads back.
     enum Argument {
         static let attendee = "attendeeId"
@@ -57,16 +75,19 @@ struct MeetingMessage: Record, Hashable {
     var topic: MeetingTopic?
     /// The user whose quota the mails count against. By default, the one who invited the recipient.
     var author: UserID?
+    var ending: Ending?
     var unknownFields = UnknownFields()
 
     init(_ kind: Kind, about meeting: Meeting, occurrence: LocalDateTime?, at now: Instant) {
         let timetable = MeetingTimetable(meeting)
-        let shown = occurrence.flatMap(timetable.occurrence(at:)) ?? timetable.current(at: now)
+        let named = meeting.recurrence == nil ? nil : occurrence
+        // The occurrence may have left the series.
+        let startsAt = named.map { timetable.occurrence(at: $0)?.startsAt ?? timetable.zone.instant(of: $0) }
         self.kind = kind
         self.meeting = meeting.id
         name = meeting.name
-        self.occurrence = meeting.recurrence == nil ? nil : occurrence
-        start = Self.text(shown.startsAt, in: timetable.zone)
+        self.occurrence = named
+        start = Self.text(startsAt ?? timetable.current(at: now).startsAt, in: timetable.zone)
         createdAt = now
     }
 
@@ -80,6 +101,7 @@ struct MeetingMessage: Record, Hashable {
         answer = try reader.number(ifPresent: 7).flatMap(MeetingAnswer.init)
         topic = try reader.number(ifPresent: 8).flatMap(MeetingTopic.init)
         author = try reader.id(ifPresent: 9)
+        ending = try reader.number(ifPresent: 10).flatMap(Ending.init)
     }
 
     func write(to writer: inout RecordWriter) {
@@ -92,6 +114,7 @@ struct MeetingMessage: Record, Hashable {
         writer.choice(7, answer)
         writer.choice(8, topic)
         writer.id(9, author)
+        writer.choice(10, ending)
     }
 
     var endsInvitation: Bool { kind == .removed || kind == .cancelled && occurrence == nil }
@@ -104,11 +127,12 @@ struct MeetingMessage: Record, Hashable {
     func facts(attendee: AttendeeID) -> [NoticeArgument] {
         let scope = kind == .removed ? "attendee" : occurrence == nil ? "meeting" : "occurrence"
         var texts = [
-            ("meeting", name), ("start", start), (Argument.scope, topic?.name ?? scope),
+            ("meeting", name), ("start", start), (Argument.scope, topic?.name ?? ending?.name ?? scope),
             (Argument.attendee, attendee.description),
         ]
         if let occurrence {
-            texts += [(Argument.occurrence, occurrence.description), ("day", " (\(occurrence.date))")]
+            let day = ending == nil ? " (\(occurrence.date))" : " (\(occurrence.date) – …)"
+            texts += [(Argument.occurrence, occurrence.description), ("day", day)]
         }
         if let answer { texts.append(("answer", answer.name)) }
         return texts.map { NoticeArgument($0, .text($1)) } + [NoticeArgument(Argument.createdAt, .instant(createdAt))]

@@ -106,7 +106,7 @@ struct MeetingNoticeJob: Job {
         let recipients = try await notifier.recipients(users, keys[...], found[...], of: .meetings, group.snapshot)
         let notify = try await notifier.notify(messages, recipients, group)
         return { txn in
-            // An erasure that began after the snapshot may already have searched the creator's inbox for the name.
+            // An erasure that began after the snapshot may already have searched the host's inbox for the name.
             for user in quoted where !erased.contains(user) { txn.check(Erasure.key(of: user).bytes, .isAbsent) }
             try await notify(txn)
         }

@@ -73,6 +73,18 @@ extension Notices {
                 .spanish: "Esta sesión empieza el",
                 .french: "Cette séance commence le",
             ],
+            "continued": [
+                .english: "A separate invitation replaces the dates from",
+                .german: "Eine eigene Einladung ersetzt die Termine ab dem",
+                .spanish: "Otra invitación sustituye las sesiones a partir del",
+                .french: "Une autre invitation remplace les séances à partir du",
+            ],
+            "over": [
+                .english: "No further date is planned. The last start was on",
+                .german: "Es ist kein weiterer Termin geplant. Der letzte Beginn war am",
+                .spanish: "No hay más sesiones previstas. El último inicio fue el",
+                .french: "Aucune autre séance n'est prévue. Le dernier début était le",
+            ],
             "agenda": [
                 .english: "The agenda was updated for",
                 .german: "Neu ist die Tagesordnung für den",
@@ -153,6 +165,12 @@ extension Notices {
                 .german: "Dieser Termin ist abgesagt. Die übrigen Termine sind nicht betroffen.",
                 .spanish: "esta sesión se ha cancelado. Las demás no cambian.",
                 .french: "cette séance est annulée. Les autres ne changent pas.",
+            ],
+            "following": [
+                .english: "this date and the following ones are cancelled.",
+                .german: "Dieser und die folgenden Termine sind abgesagt.",
+                .spanish: "esta sesión y las siguientes se han cancelado.",
+                .french: "cette séance et les suivantes sont annulées.",
             ],
             "attendee": [
                 .english: "your invitation was withdrawn.",

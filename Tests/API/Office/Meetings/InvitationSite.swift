@@ -1,7 +1,10 @@
 import Domain
 import HTTPTypes
+import KVStore
 import Testing
 
+@testable import APIKit
+@testable import APIOffice
 @testable import APIPlatform
 @testable import APITestSupport
 
@@ -85,6 +88,14 @@ struct InvitationSite: Sendable {
         try #require(try await client.patchCurrent(path, body, as: olga).status == 200)
     }
 
+    /// Changes one date, after the earlier mails have left.
+    func changeDate(_ slot: String, _ body: String) async throws {
+        try await site.advance(seconds: 0)
+        let tag = try await client.send(.get, path, as: olga).headers[.eTag]
+        let response = try await client.send(.patch, path + "/occurrences/" + slot, as: olga, ifMatch: tag, body: body)
+        try #require(response.status == 200, "\(response.text)")
+    }
+
     func guestRecord() async throws -> ReadJSON {
         let items = try await client.send(.get, path + "/attendees", as: olga).json["items"].array
         return try #require(items?.first { $0["name"].string == "Gus" })
@@ -113,13 +124,22 @@ struct InvitationSite: Sendable {
         let lines = [
             "BEGIN:VCALENDAR", "METHOD:REPLY", "BEGIN:VEVENT", mail.calendar.line("UID") ?? "",
             mail.calendar.line("SEQUENCE") ?? "", "DTSTAMP:20200101T10\(minute)00Z", more,
-            "ATTENDEE;PARTSTAT=\(status):mailto:alias@example.org", "END:VEVENT", "END:VCALENDAR",
+            "ATTENDEE;PARTSTAT=\(status):mailto:\(mail.recipient)", "END:VEVENT", "END:VCALENDAR",
         ]
-        return try await site.server.platform.registry[MeetingReplies.self]
-            .take(
-                recipients: ["other@example.org", address(String(organizer))],
-                calendar: lines.joined(separator: "\r\n")
-            )
+        var reply = MeetingReplies.Mail(recipients: ["other@example.org", address(String(organizer))])
+        reply.calendar = lines.joined(separator: "\r\n")
+        return try await site.server.platform.registry[MeetingReplies.self].take(reply)
+    }
+}
+
+extension TestServer.Client {
+    /// Forwards a reply to an invitation as the mail server does. It must not reach the support desk.
+    func deliverReply(_ mail: String) async throws {
+        let time = WallClock.now() / 1_000 + 290
+        let signature = BodySignature.value(for: Array(mail.utf8), secret: TestServer.inboundSecret, at: time)
+        let headers: HTTPFields = [.authorization: "", .contentType: "message/rfc822", .galaSignature: signature]
+        let response = try await send(.post, "/v1/inbound", headers, body: mail)
+        try #require(response.text == #"{"result":"ignored"}"#)
     }
 }
 

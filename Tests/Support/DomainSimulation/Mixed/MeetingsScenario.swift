@@ -22,6 +22,8 @@ final class MeetingsScenario: Scenario {
         var undecided: [AttendeeID: [MeetingAnswer]] = [:]
         /// The sequences that acknowledged moves produced.
         var moves: Set<UInt64> = []
+        /// The first start of the contested meeting, in minutes since 1970. Each move adds one.
+        var firstStart = 0
         var isReminderDue = false
     }
 
@@ -40,7 +42,12 @@ final class MeetingsScenario: Scenario {
             let attendees = try await invite(users + [guest], to: contested, world),
             try await invite([users[0]], to: reminding, world) != nil
         else { return [] }
+        let start = try await world.client.attempt("reading a meeting") { node in
+            try await node.registry[Meetings.self].view(as: .user(Self.organizer, of: contested)).meeting.start
+        }
+        guard let start else { return [] }
         journal.withLockedValue { journal in
+            journal.firstStart = start.minutesSince1970
             (journal.contested, journal.reminding, journal.ending) = (contested, reminding, ending)
             for attendee in attendees { journal.answers[attendee] = .invited }
         }
@@ -181,7 +188,9 @@ final class MeetingsScenario: Scenario {
                 return "attendee \(id) was acknowledged as \(acknowledged.name), and has \(stored.name)"
             }
         }
-        if let last = journal.moves.max(), meeting.sequence < last { return "a move of meeting \(meeting.id) is lost" }
+        if let last = journal.moves.max(), meeting.timeSequence < last {
+            return "a move of meeting \(meeting.id) is lost"
+        }
 
         let inbox = node.registry[Notifications.self].inbox
         let notices = try await MoneyNode.everything { try await inbox.list(of: world.payers[0], $0) }
@@ -192,13 +201,13 @@ final class MeetingsScenario: Scenario {
         guard reminders == 1 || (reminders == 0 && !journal.isReminderDue) else {
             return "one start of meeting \(journal.reminding) has \(reminders) reminders"
         }
-        // A new capacity is announced too, but keeps the sequence.
+        // A new capacity is announced too.
         let changes = notices.count {
             $0.kind == "meeting-changed" && $0.subject.id == meeting.id.rawValue && !$0.text.contains("places")
         }
-        guard changes == meeting.sequence else {
-            return
-                "meeting \(meeting.id) was moved \(meeting.sequence) times, and an attendee was notified \(changes) times"
+        let moves = meeting.start.minutesSince1970 - journal.firstStart
+        guard changes == moves else {
+            return "meeting \(meeting.id) was moved \(moves) times, and an attendee was notified \(changes) times"
         }
         let status = try await meetings.view(as: .user(Self.organizer, of: journal.ending)).meeting.status
         return status == .ended ? nil : "meeting \(journal.ending) is over, and still \(status.name)"
