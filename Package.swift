@@ -318,7 +318,7 @@ let tests: [Target] = [
     .webTests("Giving"),
     .webTests("Tickets"),
     .webTests("Books", ["TestTier"], exclude: ["Donors/Exports"]),
-    .webTests("Office"),
+    .webTests("Office", ["TestTier"]),
     .webTests("Dispatch", ["TestTier"]),
     .webTests("Console"),
     .webTests("Server", ["EtcdGateway", "GalaCertificates"]),

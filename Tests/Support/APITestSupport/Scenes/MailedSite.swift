@@ -44,6 +44,8 @@ struct MailedSite: Sendable {
     }
 
     let server: TestServer
+    /// The settings of the node that runs the jobs.
+    let senderSettings: ClusterSettings
     private let outbox = Outbox()
     private let workers: JobWorkers
 
@@ -72,6 +74,7 @@ struct MailedSite: Sendable {
             policy: policy,
             outside: outbox
         )
+        senderSettings = sender.registry[ClusterSettings.self]
         workers = JobWorkers(sender.services, JobHandlers(sender.registry.jobHandlers), .init(sleep: { _ in }))
     }
 

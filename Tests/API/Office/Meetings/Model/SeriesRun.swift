@@ -1,0 +1,147 @@
+import Domain
+import HTTPTypes
+import Raft
+import Testing
+
+@testable import APITestSupport
+
+/// One seed: random steps that go to a site and to a ``SeriesModel``, with a comparison after each.
+final class SeriesRun {
+    enum Step: CaseIterable {
+        case moveDate, editDate, writeMinutes, attachFile, cancelDate, restoreDate
+        case editSeries, editFollowing, editRestOfPart, moveTimeOfDay, moveWeekday, cancelFollowing, cancelSeries
+        case invite, inviteToPart, remove, removeFromPart
+        case answerDateByLink, answerAllByLink, answerDateByMail, answerAllByMail
+        case passWeek
+    }
+
+    struct Difference: Error, CustomStringConvertible { let description: String }
+
+    struct Mailbox {
+        var calendar = GuestCalendar()
+        var readCount = 0
+        var received: [SchedulingMessage] = []
+        /// The path of the link in the latest invitation to each part.
+        var links: [String: String] = [:]
+    }
+
+    static let guests = ["ann@example.org", "ben@example.org", "cem@example.org"]
+    private static let stepCount = 36
+
+    let site: MailedSite
+    let client: TestServer.Client
+    var model: SeriesModel
+    var mailboxes: [String: Mailbox] = [:]
+    private(set) var organizer: TestUser
+    private(set) var organizersBrowser: Browser
+    private(set) var log: [String] = []
+    private(set) var taken: Set<Step> = []
+    /// Grows with each step, which makes that step's texts and times unique.
+    private(set) var number = 0
+    private var random: SeededGenerator
+    /// Steps happen on Sundays, and dates on the other days. The clocks go back two weeks after the first step.
+    private var today = WallTime("2025-10-12T12:00")
+
+    init(_ site: MailedSite, _ client: TestServer.Client, seed: UInt64) async throws {
+        // The site's clock starts on Sunday, 15 June 2025.
+        try await site.advance(seconds: 17 * 7 * 86_400)
+        let organizer = try await client.signedUp("olga", email: "olga@example.org")
+        let start = WallTime("2025-10-14T10:00")
+        let end = seed.isMultiple(of: 2) ? "COUNT=8" : "UNTIL=20251207T000000Z"
+        let members = [
+            "name": "Board", "start": "\(start)", "timeZone": WallTime.zoneName, "recurrence": "FREQ=WEEKLY;" + end,
+        ]
+        let id = try await client.post("/v1/meetings", strings: members, as: organizer).json["id"].string
+        model = SeriesModel(id: try #require(id), start: start, weeks: 8)
+        (self.site, self.client, self.organizer) = (site, client, organizer)
+        organizersBrowser = Browser(client.client)
+        random = SeededGenerator(seed: seed)
+    }
+
+    func run() async throws {
+        try await signIn()
+        try await take(.invite)
+        let usual = Step.allCases.filter { $0 != .cancelSeries } + [.invite, .invite, .passWeek]
+        while number < Self.stepCount, !model.coming.isEmpty {
+            let steps = usual.filter { $0 != .cancelFollowing || number > Self.stepCount / 2 }
+            try await take(pick(steps) ?? .passWeek)
+        }
+        try await compareAllPages()
+        try await take(.cancelSeries)
+        try await compareAllPages()
+    }
+
+    /// Pages are slow, so each step compares those of one reader.
+    private func take(_ step: Step) async throws {
+        number += 1
+        log.append("\(number). \(step)")
+        guard try await perform(step) else { return }
+        taken.insert(step)
+        // A `DTSTAMP` has whole seconds.
+        try await site.advance(seconds: 2)
+        for guest in Self.guests { try await compareCalendar(of: guest) }
+        try await comparePages(of: number.isMultiple(of: 2) ? nil : pick(Self.guests))
+    }
+
+    /// Returns false if the series has nothing to which the step applies.
+    private func perform(_ step: Step) async throws -> Bool {
+        switch step {
+        case .moveDate, .editDate, .cancelDate, .restoreDate: try await changeDate(step)
+        case .writeMinutes, .attachFile: try await addNotes(step)
+        case .editSeries: try await editSeries()
+        case .editFollowing, .editRestOfPart, .moveTimeOfDay, .moveWeekday: try await changeFollowing(step)
+        case .cancelFollowing, .cancelSeries: try await cancel(step)
+        case .invite, .inviteToPart: try await invite(step)
+        case .remove, .removeFromPart: try await remove(step)
+        case .answerDateByLink, .answerAllByLink, .answerDateByMail, .answerAllByMail: try await answer(step)
+        case .passWeek: try await passWeek()
+        }
+    }
+
+    private func passWeek() async throws -> Bool {
+        try await site.advance(seconds: 7 * 86_400)
+        today = today.adding(days: 7)
+        model.advance(to: today)
+        try await signIn()
+        return true
+    }
+
+    private func signIn() async throws {
+        organizer = try await client.again(organizer.username, id: organizer.id)
+        organizersBrowser = Browser(client.client)
+        let form = try await organizersBrowser.open("/sign-in").form()
+        _ = try await organizersBrowser.send(form, ["username": organizer.username, "password": organizer.password])
+    }
+
+    // MARK: Helpers of the steps
+
+    func pick<Element>(_ choices: [Element]) -> Element? {
+        choices.isEmpty ? nil : choices[Int(random.next() % UInt64(choices.count))]
+    }
+
+    /// Returns a text that ``DatePage`` finds by its tilde.
+    func marker(_ kind: String) -> String { "~\(kind)\(number)" }
+
+    func note(_ line: String) { log.append("    " + line) }
+
+    /// Sends the organizer's request for a path below a part, which must succeed.
+    @discardableResult
+    func send(
+        _ method: HTTPRequest.Method,
+        _ part: String,
+        _ path: String,
+        _ members: String? = nil
+    ) async throws -> APIResponse {
+        note("\(method) \(part)\(path) \(members ?? "")")
+        let base = "/v1/meetings/" + part
+        let tag = try await client.send(.get, base, as: organizer).headers[.eTag]
+        let body = members.map { "{\($0)}" }
+        let response = try await client.send(method, base + path, as: organizer, ifMatch: tag, body: body)
+        guard response.status < 300 else { throw Difference(description: response.text) }
+        return response
+    }
+
+    func require<Value: Equatable>(_ found: Value, _ expected: Value, _ subject: @autoclosure () -> String) throws {
+        if found != expected { throw Difference(description: "\(subject()): \(found), but the model has \(expected)") }
+    }
+}
