@@ -71,7 +71,7 @@ struct SupportIntakeRoutes: RouteGroup {
                     """,
                 for: .users,
                 reply: .value(SupportSchemas.supportCase),
-                problems: [.caseFull]
+                problems: [.caseFull, .illegalTransition]
             ) { call in
                 try await platform.releaseHeldMail(call.id("mail"), by: call.actor())
             },

@@ -47,6 +47,14 @@ package struct AgentReply: Sendable {
 extension InboundMessage {
     var agentReply: AgentReply { readAgentReply(text) }
 
+    /// In the agent's own text the mark counts in any form, except as part of a link.
+    var isMarkedAsNote: Bool {
+        if AgentReply.marksNote(text) { return true }
+        let reply = agentReply
+        let words = reply.isDoubtful ? [] : reply.text.lowercased().split(whereSeparator: \.isWhitespace)
+        return words.contains { $0.contains(AgentReply.noteMark) && !$0.contains("://") }
+    }
+
     /// Returns the message with the text that an agent's answer or note gets. A note loses nothing to a doubt.
     func fromAgent(as kind: SupportMessage.Kind) -> InboundMessage {
         let reply = agentReply

@@ -96,7 +96,7 @@ struct InboundMatcher: Sendable {
         return [SupportToken.note, SupportToken.answer].flatMap { purpose in
             tagged.compactMap { address -> Match? in
                 guard let numbers = tokens.numbers(purpose, inAddress: address), numbers.count == 2 else { return nil }
-                let isNote = purpose == SupportToken.note || AgentReply.marksNote(message.text)
+                let isNote = purpose == SupportToken.note || message.isMarkedAsNote
                 return Match(
                     caseID: SupportCaseID(numbers[0]),
                     author: .user(UserID(numbers[1])),

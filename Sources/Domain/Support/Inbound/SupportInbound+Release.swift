@@ -18,7 +18,7 @@ extension SupportInbound {
     /// An agent's reply is added in the name of the caller, who vouches for it.
     ///
     /// - Parameter parse: Reads the original.
-    /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `case-full`), or a store error.
+    /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `case-full`, `illegal-transition`), or a store error.
     package func release(
         _ id: SupportCaseID,
         _ release: Release = .asWritten,
@@ -34,9 +34,7 @@ extension SupportInbound {
             message.avoid(mailbox: ownMailbox)
             (message.wantsAcknowledgement, message.isAutomatic, message.isSuspect) = (false, false, false)
             var match: InboundMatcher.Match?
-            if let named = held.caseID, let found = try await snapshot.supportCase(following: named),
-                found.status != .archived
-            {
+            if let named = held.caseID, let found = try await snapshot.supportCase(following: named) {
                 guard try await cases.role(of: actor, in: found, snapshot) == .agent else {
                     throw DomainError.forbidden
                 }

@@ -88,10 +88,11 @@ package final class SupportInbound: Sendable {
     /// Such a reply may quote a link that no agent must see. A mail to an address without an account leaves no record.
     private func answersAccountMail(_ message: InboundMessage, _ snapshot: Snapshot) async throws -> Bool {
         let domain = ownMailbox.drop { $0 != "@" }
-        guard let answered = message.references.first(where: { $0.lowercased().hasSuffix(domain) }),
-            matcher.signedCases(in: message).isEmpty
-        else { return false }
-        if try await templates.isAccountMail(answered, in: snapshot) { return true }
+        let answered = message.references.first { $0.lowercased().hasSuffix(domain) }
+        // A mail service may have replaced the id of Gala's mail.
+        let isReply = answered != nil || message.isAutomatic && !message.references.isEmpty
+        guard isReply, matcher.signedCases(in: message).isEmpty else { return false }
+        if let answered, try await templates.isAccountMail(answered, in: snapshot) { return true }
         return ([message.text] + message.otherTexts).contains { text in Self.accountLinks.contains { text.contains($0) }
         }
     }
@@ -104,7 +105,7 @@ package final class SupportInbound: Sendable {
             return services.database.level >= .heldAnswers ? .unclearQuotation : .unverifiedAgent
         }
         // A person's reply quotes the notification or asks for a note. An out-of-office reply does neither.
-        return message.isRedirected && !reply.hasMarker && !AgentReply.marksNote(message.text) ? .automaticReply : nil
+        return message.isRedirected && !reply.hasMarker && !message.isMarkedAsNote ? .automaticReply : nil
     }
 
     func doubt(aboutSenderOf message: InboundMessage) -> HeldMail.Reason? {

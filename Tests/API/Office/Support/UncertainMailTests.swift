@@ -95,6 +95,10 @@ import Testing
                 let note = try await scene.lastMessage(path)
                 #expect(note["text"].string?.hasSuffix("fraud") == true && note["internal"] == .bool(true))
             }
+            for text in ["Fraud.#note", "“#note” Fraud"] {
+                try await scene.mail("\(text)\n\n\(histories[1])", from: gil, to)
+                expect(try await scene.lastMessage(path)["internal"] == .bool(true))
+            }
             for header in [rule, "X-Apple-Action: VACATION"] {
                 _ = try await scene.hold("From: \(gil)\n\(to)\n\(header)\n\nAway \(header.count)")
             }
