@@ -11,6 +11,6 @@ package enum BooksFeature: PageFeature {
         DeclarationPages.self,
         GiftAidClaimPages.self, GiftAidExclusionPages.self, OwnDeclarationPages.self, ReceiptPages.self,
         DocumentCorrectionPages.self,
-        ReceiptSettingsPages.self, StatementPages.self,
+        ReceiptSettingsPages.self, StatementPages.self, DonorSuggestionPages.self,
     ]
 }

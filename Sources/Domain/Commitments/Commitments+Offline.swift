@@ -19,6 +19,8 @@ extension Commitments {
         package var reference: String?
         /// The payer. Nil for the person's name.
         package var name: String?
+        /// A known donor as the payer, in place of the name and the address.
+        package var donor: DonorID?
         /// The payer's postal address.
         package var address: String?
         package var isCompany = false
@@ -29,6 +31,14 @@ extension Commitments {
             self.commitments = commitments
             self.method = method
             self.date = date
+        }
+
+        /// Returns whether the gift joins the donor record of the person who made the promise.
+        package func isFromOwnRecord(of person: NamedPromiser) -> Bool {
+            guard donor == nil, let name = name ?? person.name else { return false }
+            // A company of the same name must not turn the person's own record into a company's.
+            if name.searchable == person.ownName?.searchable { return !isCompany }
+            return sendsReceipt && person.promiser.user?.isGuest == true
         }
     }
 
@@ -60,13 +70,13 @@ extension Commitments {
                 let reason = "An offline gift was already recorded for this commitment."
                 throw DomainError(.conflict, "already-paid", reason)
             }
-            // A company of the same name must not turn the person's own record into a company's.
-            let hasOwnName = name.searchable == person.ownName?.searchable
-            let isOwn = hasOwnName && !payment.isCompany
-            let isTheirs = isOwn || !hasOwnName && payment.sendsReceipt && person.promiser.user?.isGuest == true
+            let isOwn = name.searchable == person.ownName?.searchable && !payment.isCompany
+            let isTheirs = payment.isFromOwnRecord(of: person)
             // The person's address must stay in a record that their erasure finds, but an account's has only one name.
             // Another payer's receipt therefore goes to the account. Older nodes can mail it only to the payer's contact.
-            let mailsAccount = payment.sendsReceipt && !isTheirs && person.email != nil && txn.level >= .promiseBalances
+            let mailsAccount =
+                payment.sendsReceipt && payment.donor == nil && !isTheirs && person.email != nil
+                && txn.level >= .promiseBalances
             let mailsDonor = payment.sendsReceipt && !mailsAccount
             var entry = OfflineGiftEntry(
                 amount: payment.amount ?? chosen.reduce(0) { $0 + ($1.uncovered > 0 ? $1.uncovered : $1.amount) },
@@ -79,7 +89,12 @@ extension Commitments {
             entry.donor?.isCompany = payment.isCompany
             entry.terms = payment.terms
             entry.showsName = isOwn && old.showsName(of: person.promiser)
-            var draft = OfflineGifts.Draft(event: eventID, entry: entry, contact: nil, sendsReceipt: mailsDonor)
+            var draft = OfflineGifts.Draft(
+                event: eventID,
+                entry: entry,
+                contact: payment.donor,
+                sendsReceipt: mailsDonor
+            )
             if isTheirs, person.email != nil { draft.giver = person.promiser.user }
             let organization = event.organizationID
             let gift = try await offlineGifts.record(draft, as: id, for: organization, by: key.caller, in: txn)

@@ -165,6 +165,8 @@ struct CommitmentPages: PageGroup {
         let gifts: [GiftRow]
         let likely: [GiftRow]
         let opensGifts: Bool
+        let donor: DonorField
+        let donorQuestion: DonorQuestion?
     }
 
     private func statement(_ call: PageCall) async throws -> (Event, CommitmentStatement) {
@@ -215,9 +217,26 @@ struct CommitmentPages: PageGroup {
                     isAttached: false
                 )
             },
-            opensGifts: !likely.isEmpty || !search.isEmpty
+            opensGifts: !likely.isEmpty || !search.isEmpty,
+            donor: DonorField("name", label: "Donor", of: event.organizationID, in: form),
+            donorQuestion: try await donorQuestion(found, at: event, call)
         )
         return .page("party-commitments", view, title: "Paddle raise: " + row.who, form: form)
+    }
+
+    /// The person's own record needs no question if it has their email address.
+    private func donorQuestion(
+        _ found: CommitmentStatement,
+        at event: Event,
+        _ call: PageCall
+    ) async throws -> DonorQuestion? {
+        var form = call.form
+        let payment = Self.payment(&form, of: found)
+        guard let name = payment.name, found.person.email == nil || !payment.isFromOwnRecord(of: found.person) else {
+            return nil
+        }
+        let typed = ContactDetails(name: name, address: payment.address)
+        return try await DonorQuestion(about: typed, of: event.organizationID, call, platform)
     }
 
     @Sendable private func settle(_ call: PageCall) async throws -> PageReply {
@@ -280,6 +299,12 @@ struct CommitmentPages: PageGroup {
             return nil
         }
         var entered = try call.read { Self.payment(&$0, of: found) }
+        if let id = try await donorQuestion(found, at: event, call)?.answer(in: call.form)
+            ?? call.form.donor("name")?.id
+        {
+            let known = try await platform.donorLists.donor(id.rawValue, of: event.organizationID, for: call.user())
+            (entered.donor, entered.name) = (id, known.whole.name)
+        }
         // Until the upgrade is finished, only a payment that leaves nothing due can be stored.
         if platform.services.database.level < .promiseBalances, entered.amount == nil { entered.settles = true }
         let (payment, key) = (entered, try call.formKey(for: .payCommitmentsOffline.with(event.id)))
@@ -310,7 +335,7 @@ struct CommitmentPages: PageGroup {
         }
         payment.settles = form.text("rest") == "write-off"
         payment.reference = form.optional("reference", "Reference", OfflineGiftSchemas.reference)
-        payment.name = form.optional("name", "Donor", OfflineGiftSchemas.name)
+        if form.donor("name")?.id == nil { payment.name = form.optional("name", "Donor", OfflineGiftSchemas.name) }
         payment.address = form.optional("address", "Postal address", OfflineGiftSchemas.address)
         payment.isCompany = form.isTicked("company")
         payment.terms = TaxTerms.read(from: &form, in: found.own.currency)

@@ -7,11 +7,13 @@ struct DonorsVisit: Sendable {
     let user: UserID
     let organization: OrganizationID
     let overview: DonorLists.Overview
+    private let now: Instant
 
     var root: String { "/organizations/\(organization)" }
 
     init(_ call: PageCall, _ platform: Platform, of organization: OrganizationID? = nil) async throws {
         user = try call.user()
+        now = platform.services.now
         self.organization = try organization ?? call.id("organization")
         overview = try await platform.donorLists.overview(of: self.organization, for: user)
     }
@@ -20,9 +22,13 @@ struct DonorsVisit: Sendable {
 
     func event(named text: String?) -> Event? { event(text.flatMap { EventID($0) }) }
 
-    /// The events that can get offline gifts, with their currencies.
+    /// The events that can get offline gifts, with their currencies. Running ones come first, as the default.
     func causeOptions(chosen: String?) -> [SelectOption] {
-        overview.events.filter { $0.status != .cancelled }.map { event in
+        func isRunning(_ event: Event) -> Bool {
+            event.status == .open && !event.isDraft && !event.details.isOver(at: now)
+        }
+        let events = overview.events.filter { $0.status != .cancelled }
+        return (events.filter(isRunning) + events.filter { !isRunning($0) }).map { event in
             let text = "\(event.details.name) (\(event.currency.code))"
             return SelectOption(value: event.id.description, text: text, isChosen: event.id.description == chosen)
         }

@@ -42,6 +42,8 @@ struct OfflineGiftPages: PageGroup {
     private struct FormView {
         let causes: [SelectOption]
         let chosen: DonorCard?
+        let donor: DonorField
+        let donorQuestion: DonorQuestion?
         let hasMail: Bool
         let asksPostmark: Bool
         let opensTerms: Bool
@@ -58,6 +60,8 @@ struct OfflineGiftPages: PageGroup {
         let view = FormView(
             causes: visit.causeOptions(chosen: form.text("event")) + visit.cancelledOptions(chosen: form.text("event")),
             chosen: chosen.map { DonorCard($0.id, $0.details, visit) },
+            donor: DonorField("name", label: "Name", of: visit.organization, in: form),
+            donorQuestion: try await donorQuestion(call, visit),
             hasMail: try await platform.organizerMessages.quota(of: visit.organization, for: visit.user).hasMail,
             asksPostmark: try await platform.receipts.asksPostmark(of: visit.organization),
             opensTerms: TaxTerms.areStated(in: form)
@@ -65,9 +69,16 @@ struct OfflineGiftPages: PageGroup {
         return .page("offline-gift-form", view, title: "Record a gift", form: form)
     }
 
+    private func donorQuestion(_ call: PageCall, _ visit: DonorsVisit) async throws -> DonorQuestion? {
+        var form = call.form
+        guard form.text("contact") == nil, form.donor("name")?.name != nil else { return nil }
+        return try await DonorQuestion(about: form.contactDetails(), of: visit.organization, call, platform)
+    }
+
     @Sendable private func record(_ call: PageCall) async throws -> PageReply {
         let visit = try await DonorsVisit(call, platform)
-        guard let draft = try call.read({ Self.draft(&$0, visit) }) else { throw Problem.notFound() }
+        let known = try await donorQuestion(call, visit)?.answer(in: call.form) ?? call.form.donor("name")?.id
+        guard let draft = try call.read({ Self.draft(&$0, from: known, visit) }) else { throw Problem.notFound() }
         let key = try call.formKey(for: .recordOfflineGift.with(visit.organization))
         return try await call.confirming("We are recording the gift") {
             let response = try await call.runIdempotent {
@@ -84,7 +95,7 @@ struct OfflineGiftPages: PageGroup {
         }
     }
 
-    private static func draft(_ form: inout Form, _ visit: DonorsVisit) -> OfflineGifts.Draft? {
+    private static func draft(_ form: inout Form, from known: DonorID?, _ visit: DonorsVisit) -> OfflineGifts.Draft? {
         guard let event = visit.cause(&form) else { return nil }
         if form.text("amount") == nil { form.refuse("amount", "Amount", "Please enter the amount.") }
         let amount = form.amount("amount", "Amount", in: event.currency) ?? 1
@@ -95,13 +106,13 @@ struct OfflineGiftPages: PageGroup {
             amount: amount,
             date: date,
             method: method,
-            donor: isNamed ? form.contactDetails() : nil,
+            donor: isNamed && known == nil ? form.contactDetails() : nil,
             reference: form.optional("reference", "Reference", OfflineGiftSchemas.reference),
             note: form.optional("note", "Note", OfflineGiftSchemas.note)
         )
         entry.showsName = form.isTicked("showName")
         entry.terms = TaxTerms.read(from: &form, in: event.currency)
-        let contact = form.optional("contact", "Donor", .id(DonorID.self))
+        let contact = form.optional("contact", "Donor", .id(DonorID.self)) ?? known
         let sendsReceipt = form.isTicked("sendReceipt")
         if sendsReceipt, contact == nil, form.text("email") == nil {
             form.refuse("email", "Email address", "Please enter an address for the receipt, or untick sending it.")

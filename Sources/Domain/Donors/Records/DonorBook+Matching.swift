@@ -48,10 +48,7 @@ extension DonorBook {
     func contact(matching details: ContactDetails) -> DonorID? {
         let known = (candidates[details.identity] ?? []).compactMap { self[$0] }.filter { $0.kind == .contact }
         guard storesRecords, details.email == nil else { return known.first?.id }
-        let address = details.addressWords
-        if let same = known.first(where: { $0.details.addressWords == address }) { return same.id }
-        guard Set(known.map(\.root)).count == 1, let donor = reader.donor(known[0].id) else { return nil }
-        return address == nil || donor.details.addressWords ?? address == address ? known[0].id : nil
+        return reader.contact(at: details, among: known)
     }
 
     func createContact(_ id: DonorID, _ details: ContactDetails, statedAt time: Instant) {
@@ -110,6 +107,16 @@ extension DonorBook {
         case .contact: 2
         case .guest: 1
         }
+    }
+}
+
+extension DonorReader {
+    /// Chooses among namesakes without a mail address by their postal addresses.
+    func contact(at details: ContactDetails, among known: [DonorRecord]) -> DonorID? {
+        let address = details.addressWords
+        if let same = known.first(where: { $0.details.addressWords == address }) { return same.id }
+        guard Set(known.map(\.root)).count == 1, let donor = donor(known[0].id) else { return nil }
+        return address == nil || donor.details.addressWords ?? address == address ? known[0].id : nil
     }
 }
 

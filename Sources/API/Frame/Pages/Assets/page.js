@@ -70,6 +70,36 @@ for (const form of document.querySelectorAll("form[data-sums]")) {
   addEventListener("pageshow", () => { if (gift.value !== gift.defaultValue) update(); });
 }
 
+// Suggests known donors: <input name="donor" data-donors="URL">. If its form has a hidden "donor-id", that gets the chosen
+// donor, and the form's parts with data-new-donor are hidden meanwhile. Other inputs are searches, and get only names.
+const donorIDs = new Map();
+for (const input of document.querySelectorAll("[data-donors]")) {
+  const picked = input.form.elements[`${input.name}-id`], list = document.createElement("datalist");
+  list.id = `${input.name}-suggestions`;
+  document.body.append(list);
+  input.setAttribute("list", list.id);
+  const isPicked = () => Boolean(picked?.value) && picked.value.replace(/^\S+ /, "") === input.value.trim();
+  const update = () => {
+    for (const part of input.form.querySelectorAll("[data-new-donor]")) part.hidden = isPicked();
+  };
+  const suggest = async () => {
+    const typed = input.value, query = new URLSearchParams({ q: typed });
+    const donors = await fetch(`${input.dataset.donors}?${query}`).then(response => response.json()).catch(() => null);
+    if (!Array.isArray(donors) || typed !== input.value) return;
+    for (const donor of donors) donorIDs.set(donor.label, donor.id);
+    const values = new Set(donors.map(donor => picked ? donor.label : donor.name));
+    list.replaceChildren(...Array.from(values, value => new Option("", value)));
+  };
+  let timer;
+  input.addEventListener("input", () => {
+    if (picked && donorIDs.has(input.value)) picked.value = `${donorIDs.get(input.value)} ${input.value}`;
+    update();
+    clearTimeout(timer);
+    if (!isPicked() && input.value.trim().length > 1) timer = setTimeout(suggest, 150);
+  });
+  addEventListener("pageshow", update);
+}
+
 // Countdown: <b data-seconds="494">8:14</b>. Only the server decides expiry.
 for (const clock of document.querySelectorAll("[data-seconds]")) {
   const end = performance.now() + clock.dataset.seconds * 1000;
