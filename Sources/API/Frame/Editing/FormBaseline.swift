@@ -8,6 +8,8 @@ internal import APIPlatform
 struct FormBaseline: Equatable, Sendable {
     static let field = "baseline"
     private static let digestBytes = 9
+    /// Bounds the work for a forged form. A page of the guest list needs less than half.
+    private static let maxCharacters = 128 << 10
 
     var digests: [String: String] = [:]
 
@@ -15,7 +17,7 @@ struct FormBaseline: Equatable, Sendable {
         for field in stored.hidden { digests[field.name] = Self.digest(field.value) }
     }
 
-    init(encoded: String) { digests = URLText.fields(encoded).filter { !$0.value.isEmpty } }
+    init(encoded: String) { digests = URLText.fields(encoded.prefix(Self.maxCharacters)).filter { !$0.value.isEmpty } }
 
     /// Never empty, because a sign-in does not carry empty fields.
     var encoded: String {

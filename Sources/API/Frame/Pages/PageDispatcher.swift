@@ -9,6 +9,7 @@ internal import NIOCore
 /// reply.
 package struct PageDispatcher: Sendable {
     static let formBytesLimit = MultipartForm.textBytesLimit
+    private static let maxFormFields = 10_000
     /// The content security policy: same-origin resources only, and no inline scripts or styles.
     private static let policy =
         "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; "
@@ -196,6 +197,9 @@ package struct PageDispatcher: Sendable {
         var fields = multipart?.form.fields ?? [:]
         if multipart == nil {
             let held = try await bodies.read(request, limitBytes: Self.formBytesLimit)
+            guard held.buffer.readableBytesView.count(where: { $0 == UInt8(ascii: "&") }) < Self.maxFormFields else {
+                throw Problem.malformed("The form has too many fields.")
+            }
             fields = URLText.fields(String(buffer: held.buffer))
         }
         // The client decides how long its body takes.

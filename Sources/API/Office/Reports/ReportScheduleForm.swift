@@ -50,6 +50,12 @@ enum ReportScheduleForm {
         RecurrencePicker.suggest(series.rule, start: series.start, zone: series.zone, in: &form)
     }
 
+    /// The picker cannot express every rule exactly, so the stored one stays unless this is true.
+    static func changesDates(_ form: Form) -> Bool {
+        let names = ["start", "timeZone", "repeat", "monthly", "every", "times", "until", "rule"]
+        return form.changedNames.contains { names.contains($0) || $0.hasPrefix("on-") }
+    }
+
     /// Runs a change, and rewords the refusals whose text is meant for API clients.
     static func explainingErrors(_ call: PageCall, _ change: () async throws -> PageReply) async throws -> PageReply {
         do {

@@ -254,8 +254,8 @@ struct ReportSchedulePages: PageGroup {
         let draft = try call.read { ReportScheduleForm.read(&$0, keeping: schedule.source, defaultZone: zone) }
         var change = ReportSchedules.Change()
         (change.source, change.format, change.period) = (draft.source, draft.format, draft.period)
-        (change.start, change.timeZone) = (draft.start, draft.timeZone)
-        (change.recurrence, change.recipients) = (.some(draft.recurrence), draft.recipients)
+        (change.start, change.timeZone, change.recipients) = (draft.start, draft.timeZone, draft.recipients)
+        if ReportScheduleForm.changesDates(call.form) { change.recurrence = .some(draft.recurrence) }
         return try await ReportScheduleForm.explainingErrors(call) {
             _ = try await schedules.change(schedule.id, change, seen: stored.version, by: call.user())
             return .redirect("/report-schedules/\(schedule.id)")

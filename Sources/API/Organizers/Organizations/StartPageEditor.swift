@@ -77,7 +77,11 @@ struct StartPageEditor: OrganizerPageGroup {
         var form = call.form
         let headline = form.optional("headline", "Headline", .text(1...StartPage.headlineLimit))
         let text = form.optional("text", "Text", .text(1...StartPage.textLimit))
-        let cause = form.text("cause").flatMap { EventID($0) }
+        // The list offers only open causes, so it may lack the stored one.
+        let stored = try await platform.services.database.snapshot().startPage(of: visit.id).cause
+        let isOwn =
+            if let stored { try await platform.events.event(stored).record.organizationID == visit.id } else { false }
+        let cause = isOwn && !form.isChanged("cause") ? stored : form.text("cause").flatMap { EventID($0) }
         var picture: NewEventPicture?
         if let upload = call.uploads.first(where: { !$0.content.isEmpty }), form.faults.isEmpty {
             picture = try await StoryPages.convert(upload, &form)

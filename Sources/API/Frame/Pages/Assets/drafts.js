@@ -6,7 +6,7 @@ const session = document.querySelector("[name=token]")?.value;
 const storageKey = "drafts " + location.pathname;
 
 const controls = () => Array.from(document.querySelectorAll("form[method=post] :is(input, textarea, select)[name]"))
-  .filter(control => !control.matches("[type=hidden], [type=password], [type=file], [autocomplete=one-time-code]"));
+  .filter(control => !control.matches("[type=hidden], [type=password], [type=file], [data-row][name^=select-], [autocomplete=one-time-code]"));
 const isBox = control => control.matches("[type=checkbox], [type=radio]");
 const keyOf = control => [control.id, control.name, isBox(control) ? control.value : ""].join();
 const baselineOf = control => new URLSearchParams(control.form.elements.baseline?.value);
