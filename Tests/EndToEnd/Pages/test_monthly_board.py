@@ -55,6 +55,12 @@ def add_paper(colleague, editor):
     colleague.press(named("Save"))
 
 
+def read_paper(guest):
+    with guest.page.expect_download() as download:
+        guest.page.get_by_role("link", name="budget.txt").click()
+    assert download.value.path().read_bytes() == b"Roof: 9,000"
+
+
 @pytest.mark.parametrize("width", [PHONE, DESKTOP])
 def test_a_monthly_board_has_a_moved_date_and_minutes(scene, width):
     person, address = Person(scene.cluster, f"board{width}", "Chris Chair"), f"trustee{width}@example.org"
@@ -71,7 +77,8 @@ def test_a_monthly_board_has_a_moved_date_and_minutes(scene, width):
 
         move_next_date(chair)
         scene.inspect(chair, f"board {width} moved date")
-        guest.go(mailed_link(scene.cluster, address, "/dates/"))
+        moved_date = mailed_link(scene.cluster, address, "/dates/")
+        guest.go(moved_date)
         guest.sees("Moved from", "Please answer again")
         scene.inspect(guest, f"board {width} asked again")
         guest.press(named("No"), exact=True)
@@ -99,6 +106,14 @@ def test_a_monthly_board_has_a_moved_date_and_minutes(scene, width):
         follow_fact(guest, named("Previous date"))
         guest.sees("1. Finances", "The roof is approved.")
         scene.inspect(guest, f"board {width} minutes")
-        with guest.page.expect_download() as download:
-            guest.page.get_by_role("link", name="budget.txt").click()
-        assert download.value.path().read_bytes() == b"Roof: 9,000"
+        read_paper(guest)
+
+        chair.follow(named("Change this date"))
+        add_paper(chair, chair.page.url)
+        chair.choose_action(named("Change this and following dates"))
+        chair.fill(named("Location"), "Library")
+        scene.inspect(chair, f"board {width} following")
+        chair.press(named("Save"))
+        guest.go(moved_date)
+        guest.sees("Library", "Moved from", "Not coming")
+        read_paper(guest)

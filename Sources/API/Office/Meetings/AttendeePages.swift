@@ -65,7 +65,8 @@ struct AttendeePages: MeetingPageGroup {
             tally: try await answers(on: date),
             canInvite: series.current.meeting.status == .scheduled,
             lacksMail: !platform.notifications.hasMail,
-            hasAttendees: !page.items.isEmpty || filter.words != nil || filter.answer != nil || series.parts.count > 1,
+            hasAttendees: !page.items.isEmpty || filter.words != nil || call.query["date"] != nil
+                || filter.answer != nil || series.parts.count > 1,
             dates: series.repeats ? Self.dates(around: date, in: series) : [],
             words: words,
             answer: filter.answer?.name,

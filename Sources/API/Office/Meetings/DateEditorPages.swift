@@ -73,38 +73,60 @@ struct DateEditorPages: MeetingPageGroup {
         try await call.savingChanges {
             let date = try await organizersVisit(call).date(of: call)
             let stored = try await read(date, call)
-            let edit = try call.merging(stored.fill).read(Self.edit)
-            let saved = try await meetings.change(
-                date.slot,
-                of: date.part.meeting.id,
-                seen: stored.version,
-                by: call.user(),
-                edit
-            )
+            let shown = OccurrenceDetails(showing: stored.found)
+            let entered = try call.read(over: shown, merging: stored.fill) { shown.edited(by: &$0) }
+            let (id, user) = (date.part.meeting.id, try call.user())
+            let saved = try await meetings.change(date.slot, of: id, seen: stored.version, by: user) {
+                $0.applyChanges(from: shown, to: entered)
+            }
             return .redirect(
                 MeetingDate(part: date.part, occurrence: saved.occurrence.occurrence).address + "?done=saved"
             )
         }
     }
+}
 
-    /// An unchanged field is left alone, so that it keeps following the series.
-    private static func edit(_ form: inout Form) -> (inout OccurrenceDetails) -> Void {
-        let (start, duration, place) = (form.meetingStart(), form.meetingDuration(), form.meetingPlace())
-        let (agenda, minutes) = (form.meetingNotes("agenda", "Agenda"), form.meetingNotes("minutes", "Minutes"))
+extension OccurrenceDetails {
+    /// The values that the editor shows, including those that follow the series.
+    fileprivate init(showing view: OccurrenceView) {
+        self.init()
+        (start, durationMinutes) = (view.occurrence.start, view.occurrence.durationMinutes)
+        (location, link) = (view.occurrence.location, view.occurrence.link)
+        (isCancelled, cancelReason) = (view.occurrence.isCancelled, view.occurrence.cancelReason)
+        (agenda, minutes, attachments) = (view.agenda, view.minutes, view.attachments.sorted())
+    }
+
+    fileprivate func edited(by form: inout Form) -> OccurrenceDetails {
+        var details = self
+        (details.start, details.durationMinutes) = (form.meetingStart(), form.meetingDuration())
+        (details.location, details.link) = form.meetingPlace()
+        // Reading trims a text, which must not count as a change.
+        if form.isChanged("agenda") { details.agenda = form.meetingNotes("agenda", "Agenda") }
+        if form.isChanged("minutes") { details.minutes = form.meetingNotes("minutes", "Minutes") }
+        details.attachments = form.attachmentIDs
         let reason = form.meetingCancelReason()
-        // Enter in the reason's field presses the form's first button, which is Save.
-        if reason != nil, form.text("step") == nil {
+        if let step = form.text("step") {
+            (details.isCancelled, details.cancelReason) = (step == "cancel", reason)
+        } else if reason != nil {
+            // Enter in the reason's field presses the form's first button, which is Save.
             form.refuse("reason", "Reason", "Press “Cancel this date”, or delete the reason to keep the date.")
         }
-        return { [form] details in
-            if form.isChanged("start") { details.start = start }
-            if form.isChanged("duration") { details.durationMinutes = duration }
-            if form.isChanged("location") { details.location = place.location }
-            if form.isChanged("link") { details.link = place.link }
-            if form.isChanged("agenda") { details.agenda = agenda }
-            if form.isChanged("minutes") { details.minutes = minutes }
-            if Set(form.attachmentIDs) != Set(details.attachments) { details.attachments = form.attachmentIDs }
-            if let step = form.text("step") { (details.isCancelled, details.cancelReason) = (step == "cancel", reason) }
+        return details
+    }
+
+    /// An unchanged member is left alone, so that it keeps following the series.
+    fileprivate mutating func applyChanges(from old: OccurrenceDetails, to new: OccurrenceDetails) {
+        func copy(_ member: WritableKeyPath<OccurrenceDetails, some Equatable>) {
+            if new[keyPath: member] != old[keyPath: member] { self[keyPath: member] = new[keyPath: member] }
         }
+        copy(\.start)
+        copy(\.durationMinutes)
+        copy(\.location)
+        copy(\.link)
+        copy(\.agenda)
+        copy(\.minutes)
+        copy(\.attachments)
+        copy(\.isCancelled)
+        copy(\.cancelReason)
     }
 }

@@ -124,8 +124,10 @@ struct MeetingEditorPages: MeetingPageGroup {
 
     /// Returns the stored details with the user's changes.
     private func edited(_ stored: MeetingDetails, _ call: PageCall) throws -> MeetingDetails {
-        let entered = try call.merging { MeetingForm.suggest(stored, in: &$0) }.read(MeetingForm.read)
-        return MeetingForm.merge(entered, into: stored, for: call.visitor)
+        let fill = { (form: inout Form) in MeetingForm.suggest(stored, in: &form) }
+        return try call.read(over: stored, merging: fill) { form in
+            MeetingForm.merge(MeetingForm.read(&form), into: stored, for: call.visitor)
+        }
     }
 
     @Sendable private func showDetails(_ call: PageCall) async throws -> PageReply {

@@ -40,15 +40,28 @@ struct MeetingListPages: MeetingPageGroup {
     }
 
     private static func entry(_ visit: MeetingVisit) -> (start: Instant, row: Row) {
-        let (meeting, next) = (visit.meeting, visit.timetable.current(at: visit.view.now))
+        let (meeting, next) = (visit.meeting, visit.next)
         let row = Row(
             address: visit.base,
             name: meeting.name,
-            when: "\(visit.when(next)), \(visit.zone)",
+            when: "\(next.when), \(visit.zone)",
             repeats: visit.rhythm,
-            label: MeetingLabel(meeting) ?? MeetingDate(part: visit, occurrence: next).answer
+            label: MeetingLabel(meeting) ?? next.answer
         )
-        return (next.startsAt, row)
+        return (next.occurrence.startsAt, row)
+    }
+
+    /// A search can match any parts of a split series. The page lists the series once.
+    private func currentParts(of page: Page<MeetingView>, for user: UserID) async throws -> Page<MeetingView> {
+        var (items, places): ([MeetingView], [[UInt8]]) = ([], [])
+        for (match, place) in zip(page.items, page.places) {
+            let isSplit = match.meeting.previous != nil || match.meeting.next != nil
+            let view = isSplit ? try await meetings.series(as: .user(user, of: match.meeting.id)).current : match
+            if items.contains(where: { $0.meeting.id == view.meeting.id }) { continue }
+            items.append(view)
+            places.append(place)
+        }
+        return Page(items: items, places: places, next: page.next)
     }
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
@@ -61,7 +74,9 @@ struct MeetingListPages: MeetingPageGroup {
         if let id = filter.organization { try await PageScope.enter(id, call, platform) }
         filter.words = words.isEmpty ? nil : words
         func list(_ page: PageRequest) async throws -> Page<(start: Instant, row: Row)> {
-            try await meetings.list(filter, for: call.user(), page).map { Self.entry(MeetingVisit($0)) }
+            var found = try await meetings.list(filter, for: call.user(), page)
+            if filter.words != nil { found = try await currentParts(of: found, for: call.user()) }
+            return found.map { Self.entry(MeetingVisit($0)) }
         }
         let page =
             if shelf == .coming {

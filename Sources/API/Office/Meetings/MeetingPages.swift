@@ -40,7 +40,9 @@ struct MeetingPages: MeetingPageGroup {
 
     @Sendable private func showNext(_ call: PageCall) async throws -> PageReply {
         let series = try await visit(call)
-        return try await show(series.next, of: series, call)
+        // The invitation to a later part is about that part's dates.
+        let own = series.part(of: call).next
+        return try await show(own.takesAnswers ? own : series.next, of: series, call)
     }
 
     @Sendable private func showDate(_ call: PageCall) async throws -> PageReply {

@@ -75,6 +75,8 @@ struct MeetingVisit: Sendable {
     var isOrganizer: Bool { view.role == .organizer }
     /// A change can reopen a meeting that has ended.
     var isEditable: Bool { meeting.status == .scheduled || meeting.status == .ended }
+    /// The date that is under way or comes next, and otherwise the last one.
+    var next: MeetingDate { MeetingDate(part: self, occurrence: timetable.current(at: view.now)) }
     var firstDay: String { TimeText.Parts(date: meeting.start.date, hour: 0, minute: 0).fullDate }
 
     init(_ view: MeetingView, token: String? = nil) {
@@ -118,7 +120,7 @@ struct MeetingVisit: Sendable {
         attendee.occurrenceAnswers.filter { $0.answer != attendee.answer }
             .compactMap { timetable.occurrence(at: meeting.slot(onDateOf: $0.occurrence)) }
             .map { MeetingDate(part: self, occurrence: $0) }
-            .filter(\.takesAnswers)
+            .filter { $0.takesAnswers && !attendee.isOutdated(for: $0.slot, in: meeting) }
     }
 }
 

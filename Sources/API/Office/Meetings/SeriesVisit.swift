@@ -15,8 +15,7 @@ struct SeriesVisit: Sendable {
     var name: String { current.meeting.name }
     var now: Instant { current.view.now }
     var repeats: Bool { parts.count > 1 || current.meeting.recurrence != nil }
-    /// The date that is under way or comes next, and otherwise the last one.
-    var next: MeetingDate { MeetingDate(part: current, occurrence: current.timetable.current(at: now)) }
+    var next: MeetingDate { current.next }
 
     init(_ series: MeetingSeries, _ call: PageCall, _ meetings: Meetings) {
         func visit(_ view: MeetingView) -> MeetingVisit {
