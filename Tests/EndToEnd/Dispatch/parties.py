@@ -36,18 +36,12 @@ class User:
     def ask(self, method, path, body=None):
         key = f"k{next(self.keys)}" if method == "POST" else None
         nodes = [self.node] if self.node else self.cluster.nodes
-        return self.client.ask(
-            method, path, body, key=key, nodes=nodes, timeout=30 if self.node else 10
-        )
+        return self.client.ask(method, path, body, key=key, nodes=nodes, timeout=30 if self.node else 10)
 
     def call(self, method, path, body=None, races=False):
         """Returns the response's JSON. If `races`, another party may have been faster, and the result is then None."""
         response = self.ask(method, path, body)
-        if (
-            races
-            and response.status == 409
-            and response.json["code"] == "illegal-transition"
-        ):
+        if races and response.status == 409 and response.json["code"] == "illegal-transition":
             return None
         return response.expect().json
 
@@ -60,33 +54,19 @@ class User:
 class Manager(User):
     def __init__(self, cluster):
         super().__init__(cluster, "manager")
-        self.path = (
-            "/v1/organizations/"
-            + self.call("POST", "/v1/organizations", {"name": "Helping Hands"})["id"]
-        )
+        self.path = "/v1/organizations/" + self.call("POST", "/v1/organizations", {"name": "Helping Hands"})["id"]
 
     def service(self, **members):
         zone = {"name": "City", **PLACE, "radiusMeters": 1_000}
-        body = {
-            "name": "Cheer",
-            "currency": "USD",
-            "zones": [zone],
-            "baseFee": 1_000,
-            "searchMeters": 100_000,
-        }
-        return self.call(
-            "POST", f"{self.path}/services", {**body, "taxBasisPoints": 810, **members}
-        )["id"]
+        body = {"name": "Cheer", "currency": "USD", "zones": [zone], "baseFee": 1_000, "searchMeters": 100_000}
+        return self.call("POST", f"{self.path}/services", {**body, "taxBasisPoints": 810, **members})["id"]
 
 
 class Associate(User):
     def __init__(self, cluster, number, manager):
         super().__init__(cluster, f"associate-{number}")
         # Each is in a distance band of their own.
-        self.point = {
-            **PLACE,
-            "latitude": round(47 + (125 + 250 * number) / 111_195, 6),
-        }
+        self.point = {**PLACE, "latitude": round(47 + (125 + 250 * number) / 111_195, 6)}
         self.reported = 0
         self.accepted = set()
         self.did = collections.Counter()
@@ -96,11 +76,7 @@ class Associate(User):
         if time.monotonic() - self.reported > 5:
             self.reported = time.monotonic()
             at = datetime.datetime.now(datetime.UTC).isoformat()
-            self.call(
-                "PUT",
-                "/v1/users/me/position",
-                {**self.point, "accuracyMeters": 5, "at": at},
-            )
+            self.call("PUT", "/v1/users/me/position", {**self.point, "accuracyMeters": 5, "at": at})
 
     def shift(self, online):
         self.call("PUT", "/v1/associates/me/shift", {"online": online})
@@ -122,9 +98,7 @@ class Associate(User):
         while not is_over.wait(0.4):
             self.report()
             me = self.call("GET", "/v1/associates/me")
-            assert not (me["offer"] and me["order"]), (
-                f"{self.name} has an offer and an order: {me}"
-            )
+            assert not (me["offer"] and me["order"]), f"{self.name} has an offer and an order: {me}"
             if me["order"]:
                 self.work(me["order"], codes)
             elif not me["online"]:
@@ -134,66 +108,40 @@ class Associate(User):
                 self.answer(f"/v1/offers/{ignored}")
 
     def answer(self, offer):
-        choice = self.random.choices(
-            ["accept", "decline", "expire", "go offline"], [10, 6, 2, 2]
-        )[0]
+        choice = self.random.choices(["accept", "decline", "expire", "go offline"], [10, 6, 2, 2])[0]
         self.did[choice] += 1
         if choice == "accept":
             if order := self.call("POST", f"{offer}/accept", races=True):
                 self.accepted.add(order["id"])
                 again = self.call("POST", f"{offer}/accept")
-                assert again["id"] == order["id"], (
-                    f"{offer} became the orders {order['id']} and {again['id']}"
-                )
+                assert again["id"] == order["id"], f"{offer} became the orders {order['id']} and {again['id']}"
         elif choice == "decline":
             self.call("POST", f"{offer}/decline", races=True)
         elif choice == "go offline":
             self.shift(False)
-            assert not self.call("POST", f"{offer}/accept", races=True), (
-                f"{offer} was accepted while offline"
-            )
+            assert not self.call("POST", f"{offer}/accept", races=True), f"{offer} was accepted while offline"
 
     def work(self, order, codes):
-        path, status, code = (
-            f"/v1/orders/{order['id']}",
-            order["status"],
-            codes.get(order["id"]),
-        )
+        path, status, code = f"/v1/orders/{order['id']}", order["status"], codes.get(order["id"])
         if status in ("accepted", "arrived") and code:
             if self.random.random() < 0.1:
                 self.did["cancel"] += 1
                 self.call("POST", f"{path}/cancel", races=True)
             else:
-                self.call(
-                    "POST",
-                    f"{path}/{'arrive' if status == 'accepted' else 'start'}",
-                    {"code": code},
-                    races=True,
-                )
+                self.call("POST", f"{path}/{'arrive' if status == 'accepted' else 'start'}", {"code": code}, races=True)
         elif status == "started":
             self.call("POST", f"{path}/stop")
-        elif (
-            status == "unpaid"
-            and (order["payment"] or {}).get("status") == "awaiting-cash"
-        ):
+        elif status == "unpaid" and (order["payment"] or {}).get("status") == "awaiting-cash":
             self.call("POST", f"{path}/cash", {"received": True})
 
 
 class Requester(User):
     def __init__(self, cluster, number):
         super().__init__(cluster, f"requester-{number}")
-        self.call(
-            "POST",
-            "/v1/wallet/top-ups",
-            {"amount": 1_000_000, "currency": "USD", "source": "tok_ok"},
-        )
+        self.call("POST", "/v1/wallet/top-ups", {"amount": 1_000_000, "currency": "USD", "source": "tok_ok"})
 
     def request(self, service, **members):
-        made = self.call(
-            "POST",
-            "/v1/dispatch/requests",
-            {"serviceId": service, "place": PLACE, **members},
-        )
+        made = self.call("POST", "/v1/dispatch/requests", {"serviceId": service, "place": PLACE, **members})
         return f"/v1/dispatch/requests/{made['id']}"
 
     def run(self, service, delay, codes):
@@ -201,11 +149,7 @@ class Requester(User):
         time.sleep(delay)
         skills = ["juggling"] if self.random.random() < 0.08 else []
         path = self.request(service, skills=skills)
-        cancel_at = (
-            time.monotonic() + self.random.uniform(0, 3)
-            if self.random.random() < 0.2
-            else None
-        )
+        cancel_at = time.monotonic() + self.random.uniform(0, 3) if self.random.random() < 0.2 else None
         deadline, has_paid = time.monotonic() + 240, False
         while time.monotonic() < deadline:
             if cancel_at and time.monotonic() > cancel_at:
@@ -213,9 +157,7 @@ class Requester(User):
                 if cancelled := self.call("POST", f"{path}/cancel", races=True):
                     return cancelled, None
             request = self.call("GET", path)
-            assert not (skills and request["offers"]), (
-                f"{path} was offered to somebody without its skills"
-            )
+            assert not (skills and request["offers"]), f"{path} was offered to somebody without its skills"
             if request["status"] == "no-associate":
                 earliest = seconds(request["searchUntil"]) - MAX_CLOCK_LEAD
                 assert time.time() > earliest, f"{path} ended early: {request}"
@@ -227,8 +169,6 @@ class Requester(User):
                     return request, order
                 if order["status"] == "unpaid" and not has_paid:
                     source = {"type": self.random.choice(["wallet", "wallet", "cash"])}
-                    has_paid = self.call(
-                        "POST", f"/v1/orders/{order['id']}/payment", {"source": source}
-                    )
+                    has_paid = self.call("POST", f"/v1/orders/{order['id']}/payment", {"source": source})
             time.sleep(0.5)
         raise Failed(f"{path} did not end: {request}")

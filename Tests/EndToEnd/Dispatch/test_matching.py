@@ -47,9 +47,7 @@ def measure(manager, requester, associates):
                 samples.append(1_000 * (time.monotonic() - start))
         requester.call("POST", f"{path}/cancel")
     median, high = statistics.median(samples), statistics.quantiles(samples, n=20)[-1]
-    say(
-        f"{len(samples)} declines to next offers: median {median:.0f}, p95 {high:.0f}, max {max(samples):.0f} ms"
-    )
+    say(f"{len(samples)} declines to next offers: median {median:.0f}, p95 {high:.0f}, max {max(samples):.0f} ms")
     assert high < 1_000, "the next offer must follow a decline within a second"
 
 
@@ -67,23 +65,12 @@ def kill_each(cluster):
 def dispatch(cluster, manager, requesters, associates, options):
     service = manager.service(offerSeconds=OFFER_SECONDS, searchSeconds=SEARCH_SECONDS)
     codes, is_over = {}, threading.Event()
-    with concurrent.futures.ThreadPoolExecutor(
-        len(associates) + options.requests + 1
-    ) as pool:
-        others = [
-            pool.submit(associate.run, codes, is_over) for associate in associates
-        ]
+    with concurrent.futures.ThreadPoolExecutor(len(associates) + options.requests + 1) as pool:
+        others = [pool.submit(associate.run, codes, is_over) for associate in associates]
         killer = pool.submit(kill_each, cluster)
         runs = [
-            pool.submit(
-                requester.run,
-                service,
-                options.seconds * number / options.requests,
-                codes,
-            )
-            for number, requester in zip(
-                range(options.requests), itertools.cycle(requesters)
-            )
+            pool.submit(requester.run, service, options.seconds * number / options.requests, codes)
+            for number, requester in zip(range(options.requests), itertools.cycle(requesters))
         ]
         try:
             concurrent.futures.wait([*runs, killer])
@@ -91,9 +78,7 @@ def dispatch(cluster, manager, requesters, associates, options):
             is_over.set()
         for future in [*others, killer]:
             future.result()
-        say(
-            f"associates chose to {dict(sum((associate.did for associate in associates), collections.Counter()))}"
-        )
+        say(f"associates chose to {dict(sum((associate.did for associate in associates), collections.Counter()))}")
         return [run.result() for run in runs]
 
 
@@ -105,102 +90,58 @@ def expect_disjoint(spans, owner):
 def judge_requests(manager, ends, orders):
     for told, closed in ends:
         request = manager.call("GET", f"/v1/dispatch/requests/{told['id']}")
-        same = all(
-            request[name] == told[name] for name in ("status", "orderId", "offers")
-        )
+        same = all(request[name] == told[name] for name in ("status", "orderId", "offers"))
         assert same, f"a requester was told {told}, but the request is {request}"
-        own = [
-            order for order in orders.values() if order["requestId"] == request["id"]
-        ]
-        spans = [
-            (seconds(order["acceptedAt"]), seconds(order["releasedAt"]), order["id"])
-            for order in own
-        ]
+        own = [order for order in orders.values() if order["requestId"] == request["id"]]
+        spans = [(seconds(order["acceptedAt"]), seconds(order["releasedAt"]), order["id"]) for order in own]
         expect_disjoint(spans, f"request {request['id']}")
-        assert len({order["associate"]["userId"] for order in own}) == len(own), (
-            f"somebody was asked again: {own}"
-        )
+        assert len({order["associate"]["userId"] for order in own}) == len(own), f"somebody was asked again: {own}"
         completed = [order["id"] for order in own if order["outcome"] == "completed"]
-        assert completed == ([closed["id"]] if closed else []), (
-            f"request {request} has the orders {own}"
-        )
+        assert completed == ([closed["id"]] if closed else []), f"request {request} has the orders {own}"
         if closed:
-            assert orders[closed["id"]]["releasedAt"] == closed["releasedAt"], (
-                f"the release of {closed} has moved"
-            )
-    say(
-        f"requests ended as {dict(collections.Counter(told['status'] for told, _ in ends))}"
-    )
+            assert orders[closed["id"]]["releasedAt"] == closed["releasedAt"], f"the release of {closed} has moved"
+    say(f"requests ended as {dict(collections.Counter(told['status'] for told, _ in ends))}")
     # About a quarter are cancelled, or need a skill that nobody has.
-    assert sum(closed is not None for _, closed in ends) >= len(ends) / 2, (
-        "fewer than half of the requests were served"
-    )
+    assert sum(closed is not None for _, closed in ends) >= len(ends) / 2, "fewer than half of the requests were served"
 
 
 def judge_associates(manager, associates, orders):
     offer_count = 0
     for associate in associates:
         me = associate.call("GET", "/v1/associates/me")
-        assert not me["offer"] and not me["order"], (
-            f"{associate.name} is still busy: {me}"
-        )
+        assert not me["offer"] and not me["order"], f"{associate.name} is still busy: {me}"
         offers = associate.call("GET", "/v1/users/me/export")["dispatchOffers"]
         accepted = {offer["orderId"] for offer in offers if offer["orderId"]}
-        own = {
-            order["id"]
-            for order in orders.values()
-            if order["associate"]["userId"] == associate.id
-        }
-        assert accepted == own == associate.accepted, (
-            f"{associate.name} accepted {associate.accepted}, and has {own}"
-        )
+        own = {order["id"] for order in orders.values() if order["associate"]["userId"] == associate.id}
+        assert accepted == own == associate.accepted, f"{associate.name} accepted {associate.accepted}, and has {own}"
         spans = []
         for offer in offers:
             start = seconds(offer["createdAt"])
             # The end of a declined or withdrawn offer is not recorded.
-            end = (
-                start + OFFER_SECONDS - 0.001 if offer["status"] == "expired" else start
-            )
+            end = start + OFFER_SECONDS - 0.001 if offer["status"] == "expired" else start
             if offer["orderId"]:
                 end = seconds(orders[offer["orderId"]]["releasedAt"])
             spans.append((start, end, f"offer {offer['id']}"))
         expect_disjoint(spans, associate.name)
         offer_count += len(offers)
-    counted = sum(
-        request["offers"] for request in manager.items("/v1/dispatch/requests")
-    )
-    assert counted == offer_count, (
-        f"requests count {counted} offers, and associates have {offer_count}"
-    )
+    counted = sum(request["offers"] for request in manager.items("/v1/dispatch/requests"))
+    assert counted == offer_count, f"requests count {counted} offers, and associates have {offer_count}"
     say(f"{offer_count} offers and {len(orders)} orders: nobody had two at a time")
 
 
 def judge(cluster, manager, associates, ends):
     orders = {order["id"]: order for order in manager.items(f"{manager.path}/orders")}
     for order in orders.values():
-        assert order["status"] in ("closed", "cancelled") and order["releasedAt"], (
-            f"an order has not ended: {order}"
-        )
-        events = [
-            entry["event"]
-            for entry in manager.items(f"/v1/orders/{order['id']}/history")
-        ]
-        assert sum(event in RELEASES for event in events) == 1, (
-            f"order {order['id']} has the history {events}"
-        )
+        assert order["status"] in ("closed", "cancelled") and order["releasedAt"], f"an order has not ended: {order}"
+        events = [entry["event"] for entry in manager.items(f"/v1/orders/{order['id']}/history")]
+        assert sum(event in RELEASES for event in events) == 1, f"order {order['id']} has the history {events}"
     judge_requests(manager, ends, orders)
     judge_associates(manager, associates, orders)
     invoices = manager.items(f"{manager.path}/invoices")
     numbers = sorted(int(invoice["number"].split("-")[1]) for invoice in invoices)
-    assert numbers == list(range(1, len(numbers) + 1)), (
-        f"invoice numbers have a gap or repeat: {numbers}"
-    )
-    closed = sorted(
-        order["id"] for order in orders.values() if order["status"] == "closed"
-    )
-    assert closed and closed == sorted(each["orderId"] for each in invoices), (
-        "closed orders and invoices differ"
-    )
+    assert numbers == list(range(1, len(numbers) + 1)), f"invoice numbers have a gap or repeat: {numbers}"
+    closed = sorted(order["id"] for order in orders.values() if order["status"] == "closed")
+    assert closed and closed == sorted(each["orderId"] for each in invoices), "closed orders and invoices differ"
     say(f"{len(numbers)} invoices, numbered without gaps")
     cluster.galactl("verify")
 
@@ -210,15 +151,8 @@ def test_nobody_has_two_offers_or_orders_while_nodes_are_killed(own_host, option
     manager = Manager(cluster)
     # Hashing passwords is slow on purpose.
     with concurrent.futures.ThreadPoolExecutor(3) as pool:
-        associates = list(
-            pool.map(
-                lambda number: Associate(cluster, number, manager),
-                range(options.associates),
-            )
-        )
-        requesters = list(
-            pool.map(lambda number: Requester(cluster, number), range(REQUESTERS))
-        )
+        associates = list(pool.map(lambda number: Associate(cluster, number, manager), range(options.associates)))
+        requesters = list(pool.map(lambda number: Requester(cluster, number), range(REQUESTERS)))
     say(f"{len(associates)} associates and {len(requesters)} requesters have signed up")
     for associate in associates:
         associate.report()
