@@ -47,6 +47,15 @@ struct SeriesEdit {
         return parts
     }
 
+    /// - Throws: `invalid` unless the new start is after the days that precede the old one.
+    fileprivate func requireStart(after parts: [Meeting]) throws {
+        let preceding = parts.map(MeetingTimetable.init).compactMap {
+            $0.series.last(before: $0.zone.startOfDay(old.start.date))?.local.date
+        }
+        guard let last = preceding.max(), new.start.date <= last else { return }
+        throw DomainError.invalid("/start", "overlap", "must be after the previous date, \(last)")
+    }
+
     private func withChangedMembers(_ details: MeetingDetails) -> MeetingDetails {
         var part = details
         func copy(_ member: WritableKeyPath<MeetingDetails, some Equatable>) {
@@ -141,6 +150,9 @@ extension Meetings {
         at now: Instant,
         in txn: Transaction
     ) async throws -> MeetingDetails {
+        if edit.new.start.date < edit.old.start.date {
+            try edit.requireStart(after: await txn.parts(of: meeting).filter { !$0.wasCancelled })
+        }
         let later = try await txn.parts(after: meeting).filter { $0.isComing(at: now) }
         let canonical = try edit.validated(at: txn.level)
         let edited = try canonical.applied(to: later.map(\.details))

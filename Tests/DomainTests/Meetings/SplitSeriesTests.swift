@@ -91,7 +91,12 @@ import Testing
                     $0.recurrence?.end = .never
                 }
             }
-            #expect(overlap == "invalid")
+            let early = try await world.refusal {
+                try await world.meetings.change(ids[2], seen: nil, by: world.ada, scope: .series) {
+                    $0.start = dates[3].start
+                }
+            }
+            #expect(overlap == "invalid" && early == "invalid")
         }
     }
 
