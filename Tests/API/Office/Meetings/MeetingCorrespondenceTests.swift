@@ -105,7 +105,7 @@ import Testing
         try await InvitationSite.test(#", "recurrence": "FREQ=WEEKLY""#) { world in
             let olga = try await world.browser()
             let editor = try await olga.open(world.page + "/dates/2090-01-09T10:00/edit").form()
-            expect(try await olga.send(editor, ["step": "cancel", "reason": "Snow"]).text.contains("Cancelled Snow"))
+            expect(try await olga.send(editor, ["step": "cancel", "reason": "Snow"]).text.contains("cancelling Snow"))
             expect(try await world.newest("cancelled").text.contains("> Snow"))
             let keyed: HTTPFields = [.authorization: world.olga.authorization, .idempotencyKey: "k"]
             func cancel(_ reason: String) async throws -> APIResponse {
