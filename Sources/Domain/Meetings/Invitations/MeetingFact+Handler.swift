@@ -58,8 +58,8 @@ extension MeetingFact {
         return MeetingNoticeJob.schedule(message, to: attendees.map(\.record), except: actor, number: number, run)
     }
 
-    /// A host who is no longer an organizer must not learn who attends. If the meeting was not handed over yet, as
-    /// when they left before feature level 7, it gets its successor here.
+    /// A host who is no longer an organizer must not learn who attends. Another organizer stands in for one
+    /// whose meetings were not handed over, because they are only blocked, or left before feature level 7.
     private func notifyOrganizer(
         of meeting: Meeting,
         _ message: MeetingMessage,
@@ -69,17 +69,25 @@ extension MeetingFact {
     ) async throws -> JobChanges {
         let (organization, snapshot) = (meeting.organization, run.snapshot)
         let keepsHost = try await meetings.organizers.mayOrganize(meeting.host, for: organization, in: snapshot)
-        guard let user = keepsHost ? meeting.host : try await snapshot.successor(in: organization), user != actor
-        else { return { _ in } }
+        let user: UserID
+        if keepsHost {
+            user = meeting.host
+        } else {
+            let staff = try await snapshot.staff(of: organization, atLeast: .manager).filter(\.isAccepted)
+            guard let standIn = staff.first(where: { $0.role == .owner }) ?? staff.first else { return { _ in } }
+            user = standIn.user
+        }
+        if user == actor { return { _ in } }
         let job = MeetingNoticeJob(message, toOrganizer: user, about: attendee, number: number)
         return { txn in
             // An answer names the attendee, and erasure looks for that name only in the inboxes of hosts.
-            if !keepsHost, message.kind == .answered {
+            if !meeting.hosts.contains(user), message.kind == .answered {
                 guard txn.level >= .meetingDates else { return }
                 let old = try await txn.meeting(meeting.id).record
-                var handedOver = old
-                handedOver.successors.append(user)
-                if old.host != user { try await txn.save(handedOver, replacing: old) }
+                var noted = old
+                // The host stays the last, so they get their notifications back with their rights.
+                noted.successors += [user, old.host]
+                try await txn.save(noted, replacing: old)
             }
             try txn.schedule(job, at: job.home, due: run.now)
         }

@@ -74,12 +74,19 @@ package struct MeetingReplies: Sendable {
 
     /// Returns what the attendee may have typed. Outlook has the same note in the comment and in the mail's text.
     private static func notes(of replies: [CalendarReply], in mail: Mail) -> [String] {
-        // Google Calendar generates the whole text, and has the note in the calendar part.
-        let isGenerated =
-            mail.calendar?.contains("PRODID:-//Google Inc//") == true && mail.text.contains("calendar.google.com")
-        let texts = replies.compactMap(\.comment) + (isGenerated ? [] : [mail.text])
+        let texts = replies.compactMap(\.comment) + (hasGeneratedText(mail) ? [] : [mail.text])
         var seen: Set<String> = []
         return texts.filter { text in seen.insert(text.filter { !$0.isWhitespace }).inserted }
+    }
+
+    /// Such a text would notify the organizers twice of each answer. In doubt, it counts as typed.
+    private static func hasGeneratedText(_ mail: Mail) -> Bool {
+        // Google Calendar has the note in the calendar part.
+        if mail.calendar?.contains("PRODID:-//Google Inc//") == true, mail.text.contains("calendar.google.com") {
+            return true
+        }
+        let sentence = #/.{1,100} has (?:accepted|tentatively accepted|declined) your (?:event )?invitation\.?/#
+        return mail.text.wholeMatch(of: sentence) != nil
     }
 
     private static func remark(onFiles names: [String]) -> String {

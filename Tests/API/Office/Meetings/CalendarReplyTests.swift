@@ -20,7 +20,7 @@ import Testing
 
     @Test func aNoteInTheMailsTextIsKeptOnce() async throws {
         try await InvitationSite.test { world in
-            expect(try await world.messages(after: [Self.declined]).isEmpty)
+            expect(try await world.messages(after: [Self.declined], text: "Gus has declined your invitation.").isEmpty)
             expect(try await world.messages(after: [Self.declined], text: "I am ill.") == ["I am ill."])
             let generated = "Gus has declined. https://calendar.google.com/calendar/"
             expect(try await world.messages(after: [Self.declined], text: generated).count == 1)

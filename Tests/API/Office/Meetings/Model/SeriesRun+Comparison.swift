@@ -101,11 +101,11 @@ extension SeriesRun {
     }
 
     private func tally(of date: SeriesModel.Date) -> String {
-        let invited = Self.guests.count { model.isInvited($0, to: date.part) }
-        if invited == 0 { return "Nobody is invited yet" }
+        let invited = Self.guests.filter { model.isInvited($0, to: date.part) && !date.latecomers.contains($0) }
+        if invited.isEmpty { return "Nobody is invited yet" }
         let counts = SeriesModel.Answer.allCases.map { answer in
-            "\(date.answers.values.count { $0 == answer }) \(answer.label.lowercased()), "
+            "\(invited.count { date.answers[$0] == answer }) \(answer.label.lowercased()), "
         }
-        return counts.joined() + "\(invited - date.answers.count) without an answer"
+        return counts.joined() + "\(invited.count { date.answers[$0] == nil }) without an answer"
     }
 }
