@@ -66,6 +66,7 @@ def answer_with_a_file(postfix, agent, case):
     file = agent.user.send("POST", upload, RECEIPT, headers={"Content-Type": "application/pdf"}).json["id"]
     agent.call("POST", f"/{case}/messages", {"text": "Here it is.", "attachmentIds": [file]})
     answer = postfix.wait_for("donor", "Here it is.")
+    check(answer["Subject"].endswith(SUBJECT), "the answer has the subject of the question", answer["Subject"])
     check(files(answer) == {"Bestätigung.pdf": RECEIPT}, "the file arrives unchanged")
     eventually(lambda: last_message(agent, case).get("mailStatus") == "sent", "the answer is shown as sent")
     return answer
@@ -73,7 +74,7 @@ def answer_with_a_file(postfix, agent, case):
 
 def bounce(postfix, agent, case):
     agent.call("POST", f"/{case}/close", {})
-    eventually(lambda: len(postfix.delivered("donor", SUBJECT)) == 2, "the donor is told of the closing")
+    eventually(lambda: len(postfix.delivered("donor", SUBJECT)) == 1, "the donor is told of the closing")
     postfix.set_mailboxes("agent", "website")
     agent.call("POST", f"/{case}/messages", {"text": "One more thing."})
     eventually(lambda: last_message(agent, case).get("mailStatus") == "bounced", "the answer is shown as bounced")
@@ -93,7 +94,8 @@ def reply_as_agent(postfix, agent, case, answer):
         lambda: len(agent.user.call("GET", "/v1/support/held")["items"] + agent.cases(notification["Subject"])) == 2,
         "replies with only the agent's address, or only their token, are set aside",
     )
-    reply = letter(AGENT, "Re: Receipt", "Corrected.\n\nOn Monday, Gala wrote:\n> Please send it\n", notification)
+    quoted = "".join(f"> {line}\n" for line in notification.get_body(["plain"]).get_content().splitlines())
+    reply = letter(AGENT, "Re: Receipt", f"Corrected.\n\nOn Monday, Gala wrote:\n{quoted}", notification)
     reply.add_attachment(SCAN, maintype="application", subtype="pdf", filename="roof.pdf")
     postfix.send(reply)
     check(files(postfix.wait_for("donor", "Corrected.")) == {"roof.pdf": SCAN}, "the agent's file reaches the donor")

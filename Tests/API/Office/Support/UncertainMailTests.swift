@@ -21,18 +21,61 @@ import Testing
         "postfix-bounce.eml": "A report on a mail that is not a case's may quote a password reset."
     ]
 
-    @Test(arguments: [false, true]) func everySampleIsKept(isForwarded: Bool) async throws {
+    private static func samples() throws -> [(name: String, text: String)] {
         let tests = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
         let folder = tests.appending(path: "MailParsingTests/Fixtures")
         let names = try FileManager.default.contentsOfDirectory(atPath: folder.path).filter { $0.hasSuffix(".eml") }
         #expect(names.count >= 14)
+        return try names.sorted().map {
+            ($0, String(decoding: try Data(contentsOf: folder.appending(path: $0)), as: UTF8.self))
+        }
+    }
+
+    @Test(arguments: [false, true]) func everySampleIsKept(isForwarded: Bool) async throws {
         try await SupportScene.withInbound { scene in
-            for name in names.sorted() {
-                let sample = String(decoding: try Data(contentsOf: folder.appending(path: name)), as: UTF8.self)
-                    .replacing("answer@gala.example.org", with: "receipt." + scene.ownAddress)
+            for (name, text) in try Self.samples() {
+                let sample = text.replacing("answer@gala.example.org", with: "receipt." + scene.ownAddress)
                 let response = try await scene.receive((isForwarded ? rule + "\n" : "") + sample)
                 let isKept = response.json["caseId"].string != nil || response.json["heldId"].string != nil
                 #expect(response.status == 200 && isKept == (Self.dropped[name] == nil), "\(name): \(response.text)")
+            }
+        }
+    }
+
+    @Test(arguments: [false, true]) func everySampleToAMeetingIsKept(isForwarded: Bool) async throws {
+        try await SupportScene.withInbound { scene in
+            let draft = #"{"name": "Board", "start": "2025-07-01T10:00", "timeZone": "UTC"}"#
+            let meeting = try #require(try await scene.post("/v1/meetings", as: scene.jo, draft).headers[.location])
+            try await scene.post(
+                meeting + "/attendees",
+                as: scene.jo,
+                #"{"attendees": [{"email": "\#(ada)", "name": "Ada"}]}"#
+            )
+            let address = try #require(try await scene.lastMail(to: ada).replyTo?.address)
+            var count = 0
+            for (name, sample) in try Self.samples() {
+                let response = try await scene.receive(
+                    "Delivered-To: \(address)\n" + (isForwarded ? rule + "\n" : "") + sample
+                )
+                let messages = try await scene.list("text", meeting + "/messages", as: scene.jo).count
+                let isKept =
+                    messages > count || (response.json["caseId"].string ?? response.json["heldId"].string) != nil
+                #expect(isKept == (Self.dropped[name] == nil), "\(name): \(response.text)")
+                count = messages
+            }
+            #expect(count > 0)
+        }
+    }
+
+    @Test func aHeldAutomaticReplyHasNoGuestsLink() async throws {
+        try await SupportScene.withInbound { scene in
+            let header =
+                "Auto-Submitted: auto-replied\nIn-Reply-To: <1@example.net>\nContent-Transfer-Encoding: quoted-printable"
+            _ = try await scene.hold("From: \(ada)\n\(header)\n\nAway\n> https://example.org/rsv=\nps/secret")
+            let original = try #require(try await scene.list("originalId", SupportScene.held, as: scene.gil).first)
+            for uri in [SupportScene.held, "/v1/attachments/\(original)"] {
+                let shown = try await scene.get(uri, as: scene.gil).text
+                #expect(shown.contains(ada) && shown.contains("Away") && !shown.contains("secret"), "\(shown)")
             }
         }
     }
