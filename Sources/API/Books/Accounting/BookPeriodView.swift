@@ -137,7 +137,13 @@ struct BookPeriodView: Sendable {
         var figures = isCarried ? [BookFigure("Opening balance", sign * account.opening, currency)] : []
         for kind in BookLine.Kind.allCases {
             guard let amount = account.movements[kind] else { continue }
-            figures.append(BookFigure(kind.sumLabel, sign * amount, currency))
+            let reversed = account.reversals[kind]
+            if amount != reversed {
+                figures.append(BookFigure(kind.sumLabel, sign * (amount - (reversed ?? 0)), currency))
+            }
+            if let reversed {
+                figures.append(BookFigure(kind.sumLabel + ", bounced or corrected", sign * reversed, currency))
+            }
         }
         figures.append(
             BookFigure(isCarried ? "Closing balance" : "Total", sign * account.closing, currency, isSum: true)

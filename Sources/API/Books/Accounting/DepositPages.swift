@@ -13,6 +13,12 @@ struct DepositPages: OrganizerPageGroup {
         [
             PageRoute(BooksVisit.path + "/deposits", for: .users, show: showAll, send: record),
             PageRoute(BooksVisit.path + "/deposits/{deposit}", for: .users, show: showOne, send: cancel),
+            PageRoute(
+                BooksVisit.path + "/deposits/{deposit}/correct",
+                for: .users,
+                show: showCorrection,
+                send: correct
+            ),
         ]
     }
 
@@ -33,6 +39,10 @@ struct DepositPages: OrganizerPageGroup {
                 separator: " · "
             )
             amount = MoneyText.exact(money)
+        }
+
+        init(inHand gift: ReceivedGift) {
+            self.init(gift.id, Money(gift.offline?.payment.inHand ?? 0, gift.money.currency), gift)
         }
 
         init(_ sale: OfflineSale, from name: String?) {
@@ -81,7 +91,7 @@ struct DepositPages: OrganizerPageGroup {
         let hasHistory = call.query["history"] != nil || form.isTicked("history")
         var rows = sales.map { GiftRow($0.sale, from: $0.name) }
         for gift in gifts.items + (hasHistory ? try await visit.books.depositableHistory() : []) {
-            rows.append(GiftRow(gift.id, Money(gift.offline?.payment.inHand ?? 0, gift.money.currency), gift))
+            rows.append(GiftRow(inHand: gift))
         }
         for index in rows.indices { rows[index].isTicked = form.isTicked("gift-\(rows[index].id)") }
         let view = ListView(
@@ -96,15 +106,7 @@ struct DepositPages: OrganizerPageGroup {
 
     @Sendable private func record(_ call: PageCall) async throws -> PageReply {
         let visit = try await BooksVisit(call, platform)
-        let draft = try call.read { form in
-            let gifts = form.names(like: "gift-*").compactMap { OfflineGiftID(String($0.dropFirst("gift-".count))) }
-            if gifts.isEmpty { form.refuse("giftIds", "Gifts", "Tick at least one.") }
-            return Deposit.Draft(
-                date: form.required("date", "Paid in on", .date),
-                reference: form.optional("reference", "Reference", .text(Deposit.referenceCharacters)),
-                gifts: gifts
-            )
-        }
+        let draft = try call.read(Self.draft)
         let key = try call.formKey(for: .recordDeposit.with(visit.books.organization))
         let response = try await call.runIdempotent {
             try await visit.books.record(
@@ -115,6 +117,16 @@ struct DepositPages: OrganizerPageGroup {
             )
         }
         return .redirect("\(visit.root)/deposits/\(try response.made(DepositID.self))")
+    }
+
+    @Sendable private static func draft(_ form: inout Form) -> Deposit.Draft {
+        let gifts = form.names(like: "gift-*").compactMap { OfflineGiftID(String($0.dropFirst("gift-".count))) }
+        if gifts.isEmpty { form.refuse("giftIds", "Gifts", "Tick at least one.") }
+        return Deposit.Draft(
+            date: form.required("date", "Paid in on", .date),
+            reference: form.optional("reference", "Reference", .text(Deposit.referenceCharacters)),
+            gifts: gifts
+        )
     }
 
     // MARK: One deposit
@@ -129,9 +141,17 @@ struct DepositPages: OrganizerPageGroup {
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let visit = try await BooksVisit(call, platform)
         let deposit = try await visit.books.deposit(call.id("deposit"))
+        let rows = try await rows(of: deposit, visit)
+        let money = MoneyItem(MoneyReference(.deposit, deposit.id.rawValue), deposit.total, on: deposit.date)
+        let lines = try await platform.giftImports.lines(repeatedBy: money, of: deposit.organization)
+        let view = DepositView(deposit: DepositRow(deposit), gifts: rows, duplicates: lines.map { DecidedLineView($0) })
+        return .page("books-deposit", view, title: "Deposit of " + deposit.date.bookDay)
+    }
+
+    private func rows(of deposit: Deposit, _ visit: BooksVisit) async throws -> [GiftRow] {
         let gifts = try await visit.books.gifts(in: deposit)
         let sales = try await visit.books.sales(in: deposit)
-        let rows = deposit.items.filter { $0.amount > 0 }.map { item in
+        return deposit.items.filter { $0.amount > 0 }.map { item in
             let id = item.gift.rawValue
             var row = GiftRow(id, Money(item.amount, deposit.total.currency), gifts.first { $0.id == id })
             if let found = sales.first(where: { $0.sale.id.rawValue == id }) {
@@ -140,15 +160,57 @@ struct DepositPages: OrganizerPageGroup {
             row.returned = item.returnedOn?.bookDay
             return row
         }
-        let money = MoneyItem(MoneyReference(.deposit, deposit.id.rawValue), deposit.total, on: deposit.date)
-        let lines = try await platform.giftImports.lines(repeatedBy: money, of: deposit.organization)
-        let view = DepositView(deposit: DepositRow(deposit), gifts: rows, duplicates: lines.map { DecidedLineView($0) })
-        return .page("books-deposit", view, title: "Deposit of " + deposit.date.bookDay)
     }
 
     @Sendable private func cancel(_ call: PageCall) async throws -> PageReply {
         let visit = try await BooksVisit(call, platform)
         try await call.repeating { _ = try await visit.books.cancel(call.id("deposit")) }
         return .redirect(visit.root + "/deposits")
+    }
+
+    // MARK: Correcting
+
+    private struct CorrectionView: Sendable {
+        let link: String
+        let gifts: [GiftRow]
+    }
+
+    private static func suggest(_ deposit: Deposit, in form: inout Form) {
+        form.suggest(deposit.date.description, for: "date")
+        form.describe("date", label: "Paid in on")
+        form.suggest(deposit.reference, for: "reference")
+        for item in deposit.items where item.amount > 0 { form.suggest("yes", for: "gift-\(item.gift)") }
+    }
+
+    @Sendable private func showCorrection(_ call: PageCall) async throws -> PageReply {
+        let visit = try await BooksVisit(call, platform)
+        let deposit = try await visit.books.deposit(call.id("deposit"))
+        let link = "\(visit.root)/deposits/\(deposit.id)"
+        if deposit.isCancelled { return .redirect(link) }
+        let form = call.form.editing { Self.suggest(deposit, in: &$0) }
+        let limit = Deposit.giftCounts.upperBound
+        var rows = try await rows(of: deposit, visit)
+        rows += try await visit.books.undepositedSales(limit: limit).map { GiftRow($0.sale, from: $0.name) }
+        rows += try await visit.books.undepositedGifts(PageRequest(limit: limit), examining: Self.examinedGifts).items
+            .map { GiftRow(inHand: $0) }
+        for index in rows.indices { rows[index].isTicked = form.isTicked("gift-\(rows[index].id)") }
+        return .page(
+            "books-deposit-correct",
+            CorrectionView(link: link, gifts: rows),
+            title: "Correct the deposit",
+            form: form
+        )
+    }
+
+    @Sendable private func correct(_ call: PageCall) async throws -> PageReply {
+        let visit = try await BooksVisit(call, platform)
+        let id: DepositID = try call.id("deposit")
+        let stored: PageCall.StoredFields = { Self.suggest(try await visit.books.deposit(id), in: &$0) }
+        try await call.repeating {
+            try await call.savingChanges(to: stored) { merged in
+                _ = try await visit.books.correct(id, to: merged.read(Self.draft), offlineGifts: platform.offlineGifts)
+            }
+        }
+        return .redirect("\(visit.root)/deposits/\(id)")
     }
 }

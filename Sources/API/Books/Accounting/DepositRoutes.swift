@@ -65,6 +65,20 @@ package struct DepositRoutes: RouteGroup {
                     .record(call.body, offlineGifts: platform.offlineGifts, once: call.key, answer: Self.created)
             },
             Route(
+                .post(Self.path + "/{deposit}/correct"),
+                "Replaces a deposit's day, reference and gifts. Idempotent.",
+                for: .users(foreign: 403),
+                body: Self.draft,
+                reply: .value(Self.deposit),
+                problems: [Self.alreadyDeposited, .illegalTransition, .upgradeNotFinished]
+            ) { call in
+                try await platform.books(call).correct(
+                    call.id("deposit"),
+                    to: call.body,
+                    offlineGifts: platform.offlineGifts
+                )
+            },
+            Route(
                 .post(Self.path + "/{deposit}/cancel"),
                 "Cancels a deposit, so that its gifts can be deposited again. Idempotent.",
                 for: .users(foreign: 403),

@@ -73,6 +73,8 @@ package struct BookPeriod: Sendable {
 
     package var separatesRefunds: Bool { calendar.closing(of: days.upperBound)?.separatesRefunds ?? true }
 
+    var separatesReversals: Bool { calendar.closing(of: days.upperBound)?.separatesReversals ?? true }
+
     package func code(of account: BookAccount, on day: CalendarDate) -> String? {
         (calendar.closing(of: day)?.codes ?? calendar.codes).texts[account.rawValue]
     }

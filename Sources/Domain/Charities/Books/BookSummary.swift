@@ -12,6 +12,8 @@ package struct BookSummary: Sendable {
         package var credits: Int64 = 0
         /// The change by each kind of line.
         package var movements: [BookLine.Kind: Int64] = [:]
+        /// The part of ``movements`` that takes gifts, tickets or deposits back: bounces, and corrections of closed months.
+        package var reversals: [BookLine.Kind: Int64] = [:]
         /// The change by each cause. The key is nil for lines without one, such as the gateway's account fees.
         package var byCause: [EventID?: Int64] = [:]
         /// The part of the closing balance of ``BookAccount/refunds`` that is for tickets.
@@ -53,12 +55,14 @@ package struct BookSummary: Sendable {
     package var carried: [Account] { accounts.filter(\.account.isCarried) }
 
     private mutating func add(_ sum: BookTotals.Sum, at key: BookTotals.Key) {
+        let isReversal = key.isReversal && period.separatesReversals
         entryCount += Int(sum.count)
         if let event = key.event { events.insert(event) }
         for (account, amount) in [(key.asset, sum.amount), (key.kind.account, -sum.amount)] {
             change(account, key.currency, by: amount) { account, amount in
                 if amount > 0 { account.debits += amount } else { account.credits -= amount }
                 account.movements[key.kind, default: 0] += amount
+                if isReversal { account.reversals[key.kind, default: 0] += amount }
                 account.byCause[key.event, default: 0] += amount
                 if key.isTicketRefund, account.account == .refunds { account.ticketRefunds += amount }
             }

@@ -11,6 +11,14 @@ struct BookTotals: Record, Hashable {
         let event: EventID?
         var isTicketRefund = false
 
+        var isReversal: Bool {
+            switch kind {
+            case .gift, .tickets: isNegative
+            case .deposit: !isNegative
+            default: false
+            }
+        }
+
         /// The category in ``DailySums``, which is stored.
         var category: UInt16 {
             UInt16((isTicketRefund ? 1 << 10 : 0) | kind.rawValue << 5 | asset.rawValue << 1 | (isNegative ? 1 : 0))

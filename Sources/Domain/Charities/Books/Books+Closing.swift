@@ -81,6 +81,7 @@ extension Books {
             codes: open.codes
         )
         month.separatesRefunds = services.database.level >= .wholeBooks
+        month.separatesReversals = services.database.level >= .detailedBooks
         var calendar = open
         calendar.closed.append(month)
         let firstDay = open.closed.last?.lastDay.adding(days: 1) ?? CalendarDate(daysSince1970: 0)

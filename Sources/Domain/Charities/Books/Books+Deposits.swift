@@ -75,22 +75,41 @@ extension Books {
         let id = try await services.ids.mint(DepositID.self)
         return try await Requests(services).run(key, .init(.organizationChange, organization)) { txn in
             try await authorizeChange(in: txn)
-            let gifts = try await gifts(of: draft, in: txn)
-            let today = try await txn.bookZone(of: organization).date(at: txn.now())
-            // Without a time zone in the profile, it may be tomorrow where the organization is.
-            guard gifts.allSatisfy({ $0.payment.date <= draft.date }), draft.date <= today.adding(days: 1) else {
-                throw DomainError.invalid("/date", "out-of-range", "must be a day from the latest gift to today")
-            }
-            let history = gifts.filter { $0.historyBefore != nil }.map(\.id)
-            guard history.count <= Deposit.maxHistoryGifts else {
-                let rule = "must have at most \(Deposit.maxHistoryGifts) from before the first day of the books"
-                throw DomainError.invalid("/giftIds", "out-of-range", rule)
-            }
-            if !history.isEmpty { try await offlineGifts.applyFirstDay(nil, to: history, of: organization, in: txn) }
+            let gifts = try await gifts(of: draft, replacing: nil, in: txn)
+            try await admit(gifts, on: draft.date, offlineGifts, in: txn)
             let deposit = Deposit(id, draft, of: gifts, for: organization)
             try await save(deposit, replacing: nil, ActivityAction("deposit-recorded", "recorded a deposit"), in: txn)
             return answer(deposit)
         }
+    }
+
+    /// Replaces a deposit's day, reference and gifts. A cheque that has bounced since can stay in it. Idempotent.
+    ///
+    /// - Throws: `invalid`, `already-deposited`, `upgrade-not-finished`, or `illegal-transition` if it is cancelled.
+    package func correct(_ id: DepositID, to draft: Deposit.Draft, offlineGifts: OfflineGifts) async throws -> Deposit {
+        try await services.database.transact { txn in
+            try await authorizeChange(in: txn)
+            guard txn.level >= .paymentMovements else { throw DomainError.upgradeNotFinished }
+            let old = try await deposit(id, in: txn)
+            if old.isCancelled { throw DomainError(.conflict, "illegal-transition", "The deposit is cancelled.") }
+            if draft.date < old.date, let firstDay = try await txn.firstDayOfBooks(of: organization),
+                draft.date < firstDay
+            {
+                throw DomainError.invalid("/date", "out-of-range", "must not be before the first day of the books")
+            }
+            let gifts = try await gifts(of: draft, replacing: old, in: txn)
+            try await admit(gifts, on: draft.date, offlineGifts, in: txn)
+            var deposit = old
+            (deposit.date, deposit.reference) = (draft.date, draft.reference)
+            // An empty item is a removed payment, which returns to its deposit if it is restored.
+            for item in old.items where item.amount > 0 && !draft.gifts.contains(item.gift) { deposit.remove(item) }
+            for gift in gifts {
+                if old.holds(gift.id) { deposit.follow(gift.payment, of: gift.id) } else { deposit.add(gift) }
+            }
+            if deposit == old { return old }
+            try await save(deposit, replacing: old, ActivityAction("deposit-corrected", "corrected a deposit"), in: txn)
+            return deposit
+        }.value
     }
 
     /// Takes a deposit out of the books, so that its gifts can be deposited again. Idempotent.
@@ -122,7 +141,31 @@ extension Books {
         return .init(id: id, payment: sale.payment, isSale: true)
     }
 
-    private func gifts(of draft: Deposit.Draft, in txn: Transaction) async throws -> [Deposit.Undeposited] {
+    /// Checks a deposit's day, and brings its gifts from before the first day into the books.
+    private func admit(
+        _ gifts: [Deposit.Undeposited],
+        on day: CalendarDate,
+        _ offlineGifts: OfflineGifts,
+        in txn: Transaction
+    ) async throws {
+        let today = try await txn.bookZone(of: organization).date(at: txn.now())
+        // Without a time zone in the profile, it may be tomorrow where the organization is.
+        guard gifts.allSatisfy({ $0.payment.date <= day }), day <= today.adding(days: 1) else {
+            throw DomainError.invalid("/date", "out-of-range", "must be a day from the latest gift to today")
+        }
+        let history = gifts.filter { $0.historyBefore != nil }.map(\.id)
+        guard history.count <= Deposit.maxHistoryGifts else {
+            let rule = "must have at most \(Deposit.maxHistoryGifts) from before the first day of the books"
+            throw DomainError.invalid("/giftIds", "out-of-range", rule)
+        }
+        if !history.isEmpty { try await offlineGifts.applyFirstDay(nil, to: history, of: organization, in: txn) }
+    }
+
+    private func gifts(
+        of draft: Deposit.Draft,
+        replacing old: Deposit?,
+        in txn: Transaction
+    ) async throws -> [Deposit.Undeposited] {
         guard Deposit.giftCounts.contains(draft.gifts.count), Set(draft.gifts).count == draft.gifts.count else {
             throw DomainError.invalid(
                 "/giftIds",
@@ -132,21 +175,31 @@ extension Books {
         }
         var gifts: [Deposit.Undeposited] = []
         for (index, id) in draft.gifts.enumerated() {
-            guard let gift = try await depositable(id, in: txn), gift.isInHand(on: draft.date) else {
+            let (found, isKept) = (try await depositable(id, in: txn), old?.holds(id) == true)
+            if isKept, let bounced = found?.payment.bouncedOn, bounced < draft.date {
+                throw DomainError.invalid(
+                    "/date",
+                    "out-of-range",
+                    "must not be after \(bounced), when one of its cheques bounced"
+                )
+            }
+            // Below feature level 6, a removed payment was booked as a bounce. Its item stays as it is.
+            if isKept, found == nil || found?.payment.status == .removed { continue }
+            guard let gift = found, gift.isInHand(on: draft.date) else {
                 throw DomainError.invalid(
                     "/giftIds/\(index)",
                     "unknown-gift",
                     "must be the organization's cheque or cash, and in hand on that day"
                 )
             }
-            guard gift.payment.money.currency == (gifts.first ?? gift).payment.money.currency else {
+            guard gift.payment.money.currency == (old?.total ?? (gifts.first ?? gift).payment.money).currency else {
                 throw DomainError.invalid(
                     "/giftIds/\(index)",
                     "currency-mismatch",
                     "must have the same currency as the others"
                 )
             }
-            guard try await txn.get(BookKeys.deposit(holding: id, of: organization).bytes) == nil else {
+            if !isKept, try await txn.get(BookKeys.deposit(holding: id, of: organization).bytes) != nil {
                 throw DomainError(.conflict, "already-deposited", "Gift \(id) is in another deposit.")
             }
             gifts.append(gift)

@@ -1,6 +1,11 @@
 package import DomainCore
 internal import KVStore
 
+extension FeatureLevel {
+    /// Gift Aid by cause, and closed months that show bounces apart.
+    static let detailedBooks: FeatureLevel = 7
+}
+
 /// Closes all days after the previous closing, up to the end of a month. It never changes.
 ///
 /// It holds everything that those days' export depends on, apart from the lines.
@@ -17,6 +22,8 @@ package struct ClosedMonth: Record, Hashable {
     package internal(set) var balances: [Balance] = []
     /// Whether its exports tell refunds of tickets from those of gifts. False if closed below feature level 5.
     var separatesRefunds = false
+    /// Whether its page shows bounces apart from what they reverse. False if closed below feature level 7.
+    var separatesReversals = false
     package var unknownFields = UnknownFields()
 
     package struct Balance: Record, Hashable {
@@ -60,6 +67,7 @@ package struct ClosedMonth: Record, Hashable {
         causes = try reader.record(6)
         balances = try reader.records(7)
         separatesRefunds = try reader.flag(ifPresent: 8) ?? false
+        separatesReversals = try reader.flag(ifPresent: 9) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -71,6 +79,7 @@ package struct ClosedMonth: Record, Hashable {
         writer.record(6, causes)
         writer.records(7, balances)
         writer.flag(8, separatesRefunds ? true : nil)
+        writer.flag(9, separatesReversals ? true : nil)
     }
 }
 

@@ -17,7 +17,7 @@ package struct Deposit: Record, Hashable {
 
     package let id: DepositID
     package let organization: OrganizationID
-    package let date: CalendarDate
+    package internal(set) var date: CalendarDate
     /// Such as the number of the paying-in slip.
     package internal(set) var reference: String?
     /// What was paid in, including items that were returned later.
@@ -97,9 +97,16 @@ package struct Deposit: Record, Hashable {
         for gift in gifts { add(gift) }
     }
 
+    func holds(_ id: OfflineGiftID) -> Bool { items.contains { $0.gift == id } }
+
     mutating func add(_ found: Undeposited) {
         items.append(Item(found))
         follow(found.payment, of: found.id)
+    }
+
+    mutating func remove(_ item: Item) {
+        total = Money(total.amount - item.amount, total.currency)
+        items.removeAll { $0 == item }
     }
 
     /// Derives an item, and with it the total, from its payment.

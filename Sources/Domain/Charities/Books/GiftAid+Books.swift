@@ -38,7 +38,7 @@ extension GiftAid {
             (new.claim.paidOn, new.claim.paid) = (day, day == nil ? nil : amount ?? old.claim.due)
             if new == old { return old.claim }
             try await txn.save(new, replacing: old)
-            try await txn.book(new.claim)
+            try await txn.book(new)
             try await log(
                 ActivityAction("gift-aid-paid", "changed the payment of a Gift Aid claim"),
                 id.rawValue,
@@ -68,13 +68,13 @@ extension GiftAidClaim {
 
 extension Transaction {
     /// A claim from below feature level 5 enters the books with its payment.
-    func book(_ claim: GiftAidClaim) async throws {
-        let organization = claim.organization
+    func book(_ schedule: GiftAidSchedule) async throws {
+        let (claim, organization) = (schedule.claim, schedule.claim.organization)
         // A node learns of a new level late, so another may have booked the claim.
         if level < .wholeBooks, try await get(BookKeys.booking(claim.id.rawValue, of: organization).bytes) == nil {
             return
         }
-        let lines = claim.bookLines(in: try await bookZone(of: organization))
+        let lines = schedule.bookLines(in: try await bookZone(of: organization))
         try await Bookkeeper(of: organization, in: self).book(lines, as: claim.id)
     }
 }

@@ -78,8 +78,10 @@ extension GiftAid {
                 throw DomainError(.conflict, "later-claim", "Another claim has just been made or withdrawn.")
             }
             if schedule.gifts.isEmpty { throw DomainError(.conflict, "nothing-to-claim", "No gift can be claimed.") }
-            try await txn.save(schedule, replacing: nil)
-            try await txn.book(schedule.claim)
+            var stored = schedule
+            for index in stored.gifts.indices where txn.level < .detailedBooks { stored.gifts[index].event = nil }
+            try await txn.save(stored, replacing: nil)
+            try await txn.book(stored)
             try await log(.claimMade, schedule.claim.id.rawValue, in: txn)
             return answer(schedule.claim)
         }
@@ -103,7 +105,7 @@ extension GiftAid {
             var new = old
             new.claim.isWithdrawn = true
             try await txn.save(new, replacing: old)
-            try await txn.book(new.claim)
+            try await txn.book(new)
             try await log(.claimWithdrawn, id.rawValue, in: txn)
             return new.claim
         }.value

@@ -11,7 +11,7 @@ package struct GiftAidClaimID: Identifier {
 /// The totals of a claim, in pence.
 package struct GiftAidClaim: Hashable, Sendable {
     /// At a basic rate of 20%, the tax is a quarter of the gift.
-    private static let giftPerTax: Int64 = 4
+    static let giftPerTax: Int64 = 4
 
     package let id: GiftAidClaimID
     package let organization: OrganizationID
@@ -76,7 +76,7 @@ package struct GiftAidSchedule: Hashable, Sendable {
 
     package internal(set) var claim: GiftAidClaim
     /// Oldest first.
-    package let gifts: [GiftAidLine]
+    package internal(set) var gifts: [GiftAidLine]
     package let adjustments: [GiftAidLine]
     /// In a preview, the gifts that wait for a correction of their declaration. They are not stored.
     package internal(set) var held: [HeldGift] = []
@@ -130,6 +130,8 @@ package struct GiftAidLine: Record, Hashable {
     private(set) var balance: Int64
     /// Set for an adjustment.
     package private(set) var reason: Reason?
+    /// The gift's cause when it was claimed. Nil below ``FeatureLevel/detailedBooks``.
+    var event: EventID?
     package var unknownFields = UnknownFields()
 
     init(_ gift: UInt64, on date: CalendarDate, under source: GiftAidDeclaration, from old: Int64, to new: Int64) {
@@ -158,6 +160,7 @@ package struct GiftAidLine: Record, Hashable {
         amount = try reader.signed(8)
         balance = try reader.signed(9)
         reason = try reader.choice(ifPresent: 10)
+        event = try reader.id(ifPresent: 11)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -171,5 +174,6 @@ package struct GiftAidLine: Record, Hashable {
         writer.signed(8, amount)
         writer.signed(9, balance)
         writer.choice(10, reason)
+        writer.id(11, event)
     }
 }

@@ -53,7 +53,8 @@ struct GiftAidPlanner {
                 !$0.isAnonymous && !$0.isVoid && $0.money.currency == GiftAidChoice.currency
             }
             for (gift, donor) in zip(named, try await snapshot.donors(ofReceived: named, in: organization)) {
-                if let line = try await review(gift, from: donor), isSelected(gift) {
+                if var line = try await review(gift, from: donor), isSelected(gift) {
+                    line.event = gift.event
                     add(line, for: gift, from: donor)
                 }
             }

@@ -12,7 +12,8 @@ extension RouteAccess.Part {
         "GET books", "GET books.csv", "GET books.journal", "GET closed-months", "POST closed-months",
         "GET account-codes",
         "PUT account-codes", "GET undeposited-gifts", "GET deposits", "POST deposits", "GET deposits/:deposit",
-        "POST deposits/:deposit/cancel", "GET gateway-payouts", "GET gateway-payouts/:payout",
+        "POST deposits/:deposit/correct", "POST deposits/:deposit/cancel", "GET gateway-payouts",
+        "GET gateway-payouts/:payout",
         "GET gateway-payouts/:payout/lines", "GET books/first-day", "PUT books/first-day",
     ].map { $0.replacing(" ", with: " /v1/organizations/:id/") }
 
@@ -21,6 +22,7 @@ extension RouteAccess.Part {
         table: bookRoutes.reduce(into: ["GET /v1/ledger/journal": .admins]) { $0[$1] = .users(foreign: 403) },
         bodies: [
             "POST /v1/organizations/:id/closed-months": #"{"month": "2020-01"}"#,
+            "POST /v1/organizations/:id/deposits/:deposit/correct": #"{"date": "2020-01-01", "giftIds": ["5"]}"#,
             "POST /v1/organizations/:id/deposits": #"{"date": "2020-01-01", "giftIds": ["5"]}"#,
         ],
         loggedReads: ["GET /v1/organizations/:id/books.csv", "GET /v1/organizations/:id/books.journal"]
