@@ -18,7 +18,14 @@ extension CharitiesCapability: MoneyProvider {
             return try await snapshot.all(type, under: list).collect(limit: MoneyQuery.limit).items.map(\.record)
         }
         var items = try await latest(Deposit.self, under: lists[0]).filter { !$0.isCancelled }.map {
-            MoneyItem(MoneyReference(.deposit, $0.id.rawValue), $0.total, on: $0.date, reference: $0.reference)
+            var item = MoneyItem(
+                MoneyReference(.deposit, $0.id.rawValue),
+                $0.total,
+                on: $0.date,
+                reference: $0.reference
+            )
+            item.contents = $0.items.map { MoneyReference($0.isSale ? .sale : .offlineGift, $0.gift.rawValue) }
+            return item
         }
         let sales = try await latest(OfflineSale.self, under: lists[1])
         let invoices = try await latest(SaleInvoice.self, under: lists[2])
@@ -48,7 +55,7 @@ extension CharitiesCapability: MoneyProvider {
                 names: [order?.company, order?.statedName],
                 reference: byOrder[sale.order]?.first?.name ?? sale.reference,
                 codes: codes(sale.order),
-                movements: sale.payment.movements
+                payment: sale.payment
             )
         }
         let unpaid = try await snapshot.unpaidOrders(at: query.events, limit: MoneyQuery.limit)

@@ -135,16 +135,13 @@ struct DepositPages: OrganizerPageGroup {
         let deposit: DepositRow
         let gifts: [GiftRow]
         /// The imported lines that have booked this deposit's money as a gift.
-        let duplicates: [DecidedLineView]
     }
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let visit = try await BooksVisit(call, platform)
         let deposit = try await visit.books.deposit(call.id("deposit"))
         let rows = try await rows(of: deposit, visit)
-        let money = MoneyItem(MoneyReference(.deposit, deposit.id.rawValue), deposit.total, on: deposit.date)
-        let lines = try await platform.giftImports.lines(repeatedBy: money, of: deposit.organization)
-        let view = DepositView(deposit: DepositRow(deposit), gifts: rows, duplicates: lines.map { DecidedLineView($0) })
+        let view = DepositView(deposit: DepositRow(deposit), gifts: rows)
         return .page("books-deposit", view, title: "Deposit of " + deposit.date.bookDay)
     }
 

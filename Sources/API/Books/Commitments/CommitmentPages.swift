@@ -264,8 +264,8 @@ struct CommitmentPages: PageGroup {
                 let gift = try Self.gift(in: call)
                 try await call.repeating { try await commitments.detach(gift, from: id, at: event.id, by: user) }
             default:
-                let doubtful = try await writeOffOrRecord(found, at: event, call)
-                return .redirect(doubtful ?? "/organize/\(event.id)/commitments")
+                try await writeOffOrRecord(found, at: event, call)
+                return .redirect("/organize/\(event.id)/commitments")
             }
             return .redirect("/organize/\(event.id)/commitments/\(id)")
         }
@@ -278,12 +278,7 @@ struct CommitmentPages: PageGroup {
         throw call.form.rejecting("giftId", "Gift", "Please choose a gift.")
     }
 
-    /// - Returns: The new gift's page if an imported line may have booked the same money. It asks about that.
-    private func writeOffOrRecord(
-        _ found: CommitmentStatement,
-        at event: Event,
-        _ call: PageCall
-    ) async throws -> String? {
+    private func writeOffOrRecord(_ found: CommitmentStatement, at event: Event, _ call: PageCall) async throws {
         let commitments = platform.commitments
         if let id = call.form.text("writeOff").flatMap({ CommitmentID($0) }) {
             let key = try call.key(for: .writeOffCommitment.with(event.id).with(id), nil)
@@ -296,7 +291,7 @@ struct CommitmentPages: PageGroup {
                     answer: CommitmentSchemas.changed
                 )
             }
-            return nil
+            return
         }
         var entered = try call.read { Self.payment(&$0, of: found) }
         if let id = try await donorQuestion(found, at: event, call)?.answer(in: call.form)
@@ -308,13 +303,9 @@ struct CommitmentPages: PageGroup {
         // Until the upgrade is finished, only a payment that leaves nothing due can be stored.
         if platform.services.database.level < .promiseBalances, entered.amount == nil { entered.settles = true }
         let (payment, key) = (entered, try call.formKey(for: .payCommitmentsOffline.with(event.id)))
-        let response = try await call.runIdempotent {
+        _ = try await call.runIdempotent {
             try await commitments.record(payment, at: event.id, once: key, answer: OfflineGiftSchemas.created)
         }
-        let target = OfflinePayments.Target(try response.made(OfflineGiftID.self), of: event.organizationID)
-        let recorded = try await platform.offlinePayments.payment(target, for: call.user())
-        let view = try await PaymentView(recorded, comparingWith: platform.giftImports)
-        return view.duplicates.isEmpty ? nil : view.link
     }
 
     private static func payment(_ form: inout Form, of found: CommitmentStatement) -> Commitments.OfflinePayment {

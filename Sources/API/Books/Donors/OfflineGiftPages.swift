@@ -176,7 +176,7 @@ struct OfflineGiftPages: PageGroup {
             asksPostmark: try await platform.receipts.asksPostmark(of: gift.organization)
                 || gift.terms.postmarkedOn != nil,
             importLink: gift.importID.map { "\(visit.root)/imports/\($0)" },
-            payment: try await PaymentView(payment, comparingWith: platform.giftImports),
+            payment: PaymentView(payment),
             isHistory: gift.isHistory,
             isVoid: gift.isVoid,
             wasRecorded: !gift.isVoid && (call.query["recorded"] != nil || call.query["mailed"] != nil),

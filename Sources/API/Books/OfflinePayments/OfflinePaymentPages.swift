@@ -30,11 +30,7 @@ struct OfflinePaymentPages: OrganizerPageGroup {
     @Sendable private func showPayment(_ call: PageCall) async throws -> PageReply {
         let found = try await platform.offlinePayments.payment(target(call), for: call.user())
         if found.gift != nil { return .redirect("/organizations/\(found.organization)/offline-gifts/\(found.id)") }
-        return .page(
-            "offline-payment",
-            try await PaymentView(found, comparingWith: platform.giftImports),
-            title: "A payment for tickets"
-        )
+        return .page("offline-payment", PaymentView(found), title: "A payment for tickets")
     }
 
     private struct FormView: Sendable {

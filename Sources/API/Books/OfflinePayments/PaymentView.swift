@@ -24,16 +24,6 @@ struct PaymentView: Sendable {
     let isChequeOrCash: Bool
     /// Nil if nothing can be refunded.
     let refundable: String?
-    /// For the partial `line-duplicates`.
-    private(set) var duplicates: [DecidedLineView] = []
-
-    init(_ found: RecordedPayment, comparingWith imports: GiftImports) async throws {
-        self.init(found)
-        guard !found.payment.isVoid, found.gift?.importID == nil else { return }
-        let id = MoneyReference(found.gift == nil ? .sale : .offlineGift, found.id)
-        let money = MoneyItem(id, found.payment.money, on: found.payment.date)
-        duplicates = try await imports.lines(repeatedBy: money, of: found.organization).map { DecidedLineView($0) }
-    }
 
     init(_ found: RecordedPayment) {
         let (payment, root) = (found.payment, "/organizations/\(found.organization)")

@@ -68,9 +68,7 @@ struct StaffOrderPages: OrganizerPageGroup {
                 try await platform.staffOrders.add(draft, to: event.id, once: key, answer: StaffOrderRoutes.created)
             }
             let id = try response.made(ReservationID.self)
-            let next = "/organize/\(event.id)/guests/new?added=\(id)"
-            guard case .offline = draft.settlement else { return .redirect(next) }
-            return .redirect(try await pageOfDoubtfulPayment(for: id, at: event, call) ?? next)
+            return .redirect("/organize/\(event.id)/guests/new?added=\(id)")
         }
     }
 
@@ -166,21 +164,8 @@ struct StaffOrderPages: OrganizerPageGroup {
                     answer: { ReservationSchemas.reservation.recorded($0, status: 200) }
                 )
             }
-            let next = "/organize/\(event.id)/sales/\(order.id)"
-            return .redirect(try await pageOfDoubtfulPayment(for: order.id, at: event, call) ?? next)
+            return .redirect("/organize/\(event.id)/sales/\(order.id)")
         }
-    }
-
-    /// Returns the page of an order's latest payment if an imported line may have booked the same money. It asks about that.
-    private func pageOfDoubtfulPayment(for id: ReservationID, at event: Event, _ call: PageCall) async throws -> String?
-    {
-        let sale = try await platform.staffOrders.sale(id, for: call.user())
-        let surplus = try await platform.services.database.snapshot()
-            .surplusPayments(of: sale.reservation, event.organizationID)
-        guard let latest = (sale.offlinePayments + surplus).last else { return nil }
-        let money = MoneyItem(MoneyReference(.sale, latest.id.rawValue), latest.money, on: latest.date)
-        let lines = try await platform.registry[GiftImports.self].lines(repeatedBy: money, of: event.organizationID)
-        return lines.isEmpty ? nil : latest.pageLink
     }
 
     @Sendable private func showReminder(_ call: PageCall) async throws -> PageReply {

@@ -74,13 +74,22 @@ extension Books {
     ) async throws -> IdempotentResult {
         let id = try await services.ids.mint(DepositID.self)
         return try await Requests(services).run(key, .init(.organizationChange, organization)) { txn in
-            try await authorizeChange(in: txn)
-            let gifts = try await gifts(of: draft, replacing: nil, in: txn)
-            try await admit(gifts, on: draft.date, offlineGifts, in: txn)
-            let deposit = Deposit(id, draft, of: gifts, for: organization)
-            try await save(deposit, replacing: nil, ActivityAction("deposit-recorded", "recorded a deposit"), in: txn)
-            return answer(deposit)
+            answer(try await record(draft, as: id, offlineGifts: offlineGifts, in: txn))
         }
+    }
+
+    func record(
+        _ draft: Deposit.Draft,
+        as id: DepositID,
+        offlineGifts: OfflineGifts,
+        in txn: Transaction
+    ) async throws -> Deposit {
+        try await authorizeChange(in: txn)
+        let gifts = try await gifts(of: draft, replacing: nil, in: txn)
+        try await admit(gifts, on: draft.date, offlineGifts, in: txn)
+        let deposit = Deposit(id, draft, of: gifts, for: organization)
+        try await save(deposit, replacing: nil, ActivityAction("deposit-recorded", "recorded a deposit"), in: txn)
+        return deposit
     }
 
     /// Replaces a deposit's day, reference and gifts. A cheque that has bounced since can stay in it. Idempotent.

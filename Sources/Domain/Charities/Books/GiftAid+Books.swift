@@ -15,37 +15,44 @@ extension GiftAid {
     ///     is booked as Gift Aid.
     /// - Throws: `invalid`, `claim-withdrawn` or `upgrade-not-finished`.
     package func setPaid(_ id: GiftAidClaimID, on day: CalendarDate?, amount: Int64?) async throws -> GiftAidClaim {
-        try await services.database.transact { txn in
-            try await authorizeChange(in: txn)
-            guard txn.level >= .wholeBooks else { throw DomainError.upgradeNotFinished }
-            let old = try await txn.giftAidSchedule(id, of: organization)
-            if old.claim.isWithdrawn { throw DomainError(.conflict, "claim-withdrawn", "The claim is withdrawn.") }
-            let zone = try await txn.bookZone(of: organization)
-            let (claimed, today) = (zone.date(at: old.claim.createdAt), zone.date(at: try await txn.now()))
-            if let day, day < claimed || day > today.adding(days: 1) {
-                throw DomainError.invalid(
-                    "/date",
-                    "out-of-range",
-                    "must be a day from the claim's, \(claimed), to today"
-                )
-            }
-            let range = (old.claim.due < 0 ? -OfflineGift.maxAmount : 0)...OfflineGift.maxAmount
-            if let amount, !range.contains(amount) {
-                let rule = "must be from \(range.lowerBound) to \(range.upperBound) pence"
-                throw DomainError.invalid("/amount", "out-of-range", rule)
-            }
-            var new = old
-            (new.claim.paidOn, new.claim.paid) = (day, day == nil ? nil : amount ?? old.claim.due)
-            if new == old { return old.claim }
-            try await txn.save(new, replacing: old)
-            try await txn.book(new)
-            try await log(
-                ActivityAction("gift-aid-paid", "changed the payment of a Gift Aid claim"),
-                id.rawValue,
-                in: txn
+        try await services.database.transact { try await setPaid(id, on: day, amount: amount, in: $0) }.value
+    }
+
+    func setPaid(
+        _ id: GiftAidClaimID,
+        on day: CalendarDate?,
+        amount: Int64?,
+        in txn: Transaction
+    ) async throws -> GiftAidClaim {
+        try await authorizeChange(in: txn)
+        guard txn.level >= .wholeBooks else { throw DomainError.upgradeNotFinished }
+        let old = try await txn.giftAidSchedule(id, of: organization)
+        if old.claim.isWithdrawn { throw DomainError(.conflict, "claim-withdrawn", "The claim is withdrawn.") }
+        let zone = try await txn.bookZone(of: organization)
+        let (claimed, today) = (zone.date(at: old.claim.createdAt), zone.date(at: try await txn.now()))
+        if let day, day < claimed || day > today.adding(days: 1) {
+            throw DomainError.invalid(
+                "/date",
+                "out-of-range",
+                "must be a day from the claim's, \(claimed), to today"
             )
-            return new.claim
-        }.value
+        }
+        let range = (old.claim.due < 0 ? -OfflineGift.maxAmount : 0)...OfflineGift.maxAmount
+        if let amount, !range.contains(amount) {
+            let rule = "must be from \(range.lowerBound) to \(range.upperBound) pence"
+            throw DomainError.invalid("/amount", "out-of-range", rule)
+        }
+        var new = old
+        (new.claim.paidOn, new.claim.paid) = (day, day == nil ? nil : amount ?? old.claim.due)
+        if new == old { return old.claim }
+        try await txn.save(new, replacing: old)
+        try await txn.book(new)
+        try await log(
+            ActivityAction("gift-aid-paid", "changed the payment of a Gift Aid claim"),
+            id.rawValue,
+            in: txn
+        )
+        return new.claim
     }
 }
 

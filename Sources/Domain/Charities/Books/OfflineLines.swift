@@ -79,7 +79,8 @@ struct OfflineLines: Sendable {
         try await scan(first...last, events.sorted(), body)
     }
 
-    private func scan(_ days: ClosedRange<Int>, _ events: [EventID], _ body: (BookPeriod.Entry) -> Void) async throws {
+    /// Visits the lines of all bookings, and of the other gifts to some events.
+    func scan(_ days: ClosedRange<Int>, _ events: [EventID], _ body: (BookPeriod.Entry) -> Void) async throws {
         func visit(_ lines: [BookLine], of subject: UInt64, on days: ClosedRange<Int>) {
             for (index, line) in lines.enumerated() where days.contains(line.bookedOn.daysSince1970) {
                 let position = [UInt64(line.bookedOn.daysSince1970), .max, subject, UInt64(index)]

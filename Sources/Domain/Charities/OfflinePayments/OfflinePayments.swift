@@ -98,7 +98,7 @@ package struct OfflinePayments: Sendable {
         }
     }
 
-    private func apply(
+    func apply(
         _ change: PaymentChange,
         to target: Target,
         by user: UserID,

@@ -31,6 +31,7 @@ struct BatchPlanner {
     /// Only for the ids that may have several gifts.
     private var slots: [TransactionSlots.Name: TransactionSlots] = [:]
     let secrets: any SecretMaker
+    let level: FeatureLevel
     /// Only in a trial: the copies that its earlier rows have met, by ``DonorDigest/short``.
     private let met: [UInt64: Int]?
     /// Of the row at hand: its verdict, and what it has changed, as it was before.
@@ -70,7 +71,7 @@ struct BatchPlanner {
         _ context: DonorContext
     ) async throws {
         batch = ImportBatch(upload: upload)
-        self.decisions = decisions
+        (self.decisions, level) = (decisions, context.database.level)
         (self.snapshot, self.met, secrets) = (snapshot, met, context.secrets)
         ids =
             met != nil || candidates.isEmpty
@@ -135,6 +136,10 @@ struct BatchPlanner {
         operations += 2
         let decision = finalDecision(of: candidate)
         if let decision { join(decision, candidate) }
+        if upload.isReconciled {
+            try await planOpenLine(candidate)
+            return verdict
+        }
         if candidate.action == .ignore || candidate.action == .confirmRefund {
             // Leaving out a row never changes its earlier gift.
             if !isBooked(candidate) { decide(candidate.action == .ignore ? .ignored : .refund, candidate) }
@@ -154,6 +159,29 @@ struct BatchPlanner {
             recordChange(line: candidate.line, new: batch.added.dropFirst(added).first?.gift)
         }
         return verdict
+    }
+
+    /// Leaves a statement's line to staff, unless it is decided, or an import without decisions has booked it.
+    private mutating func planOpenLine(_ candidate: ImportCandidate) async throws {
+        let (payment, stored) = (candidate.payment, candidate.id.flatMap { decisions[$0] })
+        let day = payment.entry.date
+        batch.upload.days = upload.days.map { min(day, $0.lowerBound)...max(day, $0.upperBound) } ?? day...day
+        if stored?.kind == .open || stored == nil && payment.isNegative { return decide(.open, candidate) }
+        if stored == nil {
+            let keys = candidate.slots.flatMap { slots[$0]?.keys } ?? [candidate.transaction].compactMap(\.self)
+            var booked = keys.compactMap { gift(in: $0, for: candidate) }.first {
+                $0.money.amount == payment.entry.amount
+            }
+            if booked == nil {
+                guard let content = candidate.contents.first(where: { self[$0].hasCopy(for: upload.id) }) else {
+                    return decide(.open, candidate)
+                }
+                booked = try await gift(at: content, payment, to: candidate.event)
+                meetBookedCopy(content)
+            }
+            decide(.recorded, candidate, target: booked.map { MoneyReference($0.id) })
+        }
+        batch.upload.skipped += 1
     }
 
     private func isBooked(_ candidate: ImportCandidate) -> Bool {

@@ -73,6 +73,8 @@ package struct GiftImport: Record, Hashable {
     /// The number of items that the undo has kept, and the first of them.
     package internal(set) var keptCount = 0
     package internal(set) var kept: [KeptMoney] = []
+    /// From the first to the last line of a reconciled statement.
+    package internal(set) var days: ClosedRange<CalendarDate>?
     package var unknownFields = UnknownFields()
 
     var key: DomainKey { DonorKeys.giftImport(id) }
@@ -80,7 +82,8 @@ package struct GiftImport: Record, Hashable {
     var partCount: Int { (size + Self.partBytes - 1) / Self.partBytes }
     package var isPlanned: Bool { layout?.rules?.isPlanned == true }
     package var keepsDecisions: Bool { layout?.rules?.keepsDecisions == true }
-    var isStatement: Bool { layout.map { StatementColumns($0).isStatement } ?? false }
+    package var isReconciled: Bool { layout?.rules?.reconciles == true }
+    package var isStatement: Bool { layout.map { StatementColumns($0).isStatement } ?? false }
     package var isBusy: Bool { status == .running || status == .undoing }
 
     init(_ id: GiftImportID, to event: EventID, of organization: OrganizationID, in currency: Currency, at now: Instant)
@@ -122,6 +125,8 @@ package struct GiftImport: Record, Hashable {
         hasUndoneGifts = try reader.flag(ifPresent: 27) ?? false
         keptCount = try reader.tally(28)
         kept = try reader.records(29)
+        let ends = try reader.texts(30).compactMap { CalendarDate($0) }
+        if let first = ends.min(), let last = ends.max() { days = first...last }
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -154,6 +159,7 @@ package struct GiftImport: Record, Hashable {
         writer.flag(27, hasUndoneGifts ? true : nil)
         writer.tally(28, keptCount)
         writer.records(29, kept)
+        writer.texts(30, days.map { [$0.lowerBound.description, $0.upperBound.description] } ?? [])
     }
 }
 

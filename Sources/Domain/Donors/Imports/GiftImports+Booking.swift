@@ -63,7 +63,7 @@ extension GiftImports {
         )
     }
 
-    private func advance(_ id: GiftImportID) async throws {
+    func advance(_ id: GiftImportID) async throws {
         var pending: PendingRows?
         var operations = Self.batchOperations
         var paused = Duration.zero

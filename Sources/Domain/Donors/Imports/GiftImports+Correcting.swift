@@ -21,6 +21,8 @@ extension GiftImports {
         package var encoding: LegacyEncoding?
         package var certifiedElsewhere: Bool?
         package var isBank: Bool?
+        /// Makes the file a statement whose lines staff decide one by one.
+        package var reconciles = false
         /// Whether the rows that have no answer get the proposed one, before ``otherAnswers`` apply.
         package var acceptsProposals = false
         package var donors: [(line: Int, donor: DonorChoice)] = []
@@ -55,6 +57,14 @@ extension GiftImports {
         var upload = found.record
         guard upload.status == .preview else { throw upload.illegalTransition }
         try upload.layout?.apply(correction, listed: found.record.preview.values)
+        if correction.reconciles {
+            guard context.database.level >= .bankLines, upload.keepsDecisions else {
+                throw DomainError.upgradeNotFinished
+            }
+            upload.layout?.rules?.reconciles = true
+            let head = try await ImportFile.part(0, of: upload, context.database)
+            upload.layout?.prepareAsStatement(head: head)
+        }
         let stored = try await context.database.snapshot().record(ImportLinks.self, at: upload.linksKey)
         let questions = stored?.record.plan.questions ?? [:]
         if correction.plannedMember != nil { try await answer(correction, questions, &upload) }
@@ -86,10 +96,10 @@ extension GiftImports {
                 errors.add("/donors/\(index)/line", "unknown-value", "must be a statement's line with a question")
                 continue
             }
-            rules.donors[payer] = try await donor.resolved(under: "/donors/\(index)", of: upload.organization, snapshot)
-            rules.answers[line] = .assign
+            let known = try await donor.resolved(under: "/donors/\(index)", of: upload.organization, snapshot)
+            rules.name(known, for: line, from: payer, questions)
         }
-        if rules.donors.count > ImportRules.maxNamedDonors {
+        if Set(rules.donors.values).count > ImportRules.maxNamedDonors {
             errors.add("/donors", "too-many", "must name at most \(ImportRules.maxNamedDonors) donors: divide the file")
         }
         rules.isBank = correction.isBank ?? rules.isBank

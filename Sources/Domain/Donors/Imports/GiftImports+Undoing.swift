@@ -1,5 +1,6 @@
 internal import DomainCore
 internal import DomainNotifications
+internal import DomainTickets
 internal import KVStore
 
 /// Reverses an import's changes of other records, last first, and then deletes its gifts and its decisions.
@@ -15,6 +16,7 @@ extension GiftImports {
         let count = max(1, operations / Self.operationsPerRemoval)
         if upload.changeCount > 0 { return try await planReversal(upload, count: count, snapshot) }
         if upload.hasUndoneGifts { return try await planDecisionRemoval(upload, count: count, snapshot) }
+        if upload.undoCursor == nil, let batch = try await planPartReversal(upload, snapshot) { return batch }
         var listed = try await page(of: upload, after: upload.undoCursor, snapshot)
         for _ in 1..<Self.maxPagesPerBatch {
             guard let next = listed.next, !listed.items.contains(where: { $0.record.importID == upload.id }) else {
@@ -35,6 +37,24 @@ extension GiftImports {
             if upload.hasDecisions { batch.upload.hasUndoneGifts = true } else { batch.upload.status = .undone }
             if upload.isPlanned { batch.upload.updated = 0 }
         }
+        return batch
+    }
+
+    /// Outgoing money comes first, because a refund or a bounce would keep its gift or its deposit.
+    private func planPartReversal(_ upload: GiftImport, _ snapshot: Snapshot) async throws -> ImportBatch? {
+        guard upload.hasDecisions else { return nil }
+        let list = snapshot.all(
+            LineDecision.byImport,
+            under: DecisionKeys.lines(in: upload.id, of: upload.organization)
+        )
+        let lines = try await list.collect(limit: .max) { stored in
+            stored.record.appearances.count == 1 && stored.record.parts.contains(where: \.isKeepers)
+        }
+        guard var line = lines.items.map(\.record).min(by: { $0.money.amount < $1.money.amount }) else { return nil }
+        var batch = ImportBatch(upload: upload)
+        batch.reversed = line
+        line.parts.removeAll(where: \.isKeepers)
+        batch.decisions = [line]
         return batch
     }
 
@@ -69,20 +89,22 @@ extension GiftImports {
         )
         let decisions = try await list.collect(limit: count).items.map(\.record)
         let gifts = try await snapshot.offlineGifts(withIDs: decisions.compactMap(\.gift), of: upload.organization)
-        for stored in decisions where batch.removedSale == nil {
+        for stored in decisions where batch.removedSales.isEmpty {
             var decision = stored
             decision.appearances.removeAll { $0.upload == upload.id }
             var reason: KeptMoney.Reason? = decision.appearances.isEmpty ? nil : .otherImport
-            if reason == nil { reason = try await snapshot.reliance(onSaleOf: stored, context) }
+            let sales = try await snapshot.sales(createdBy: stored)
+            if reason == nil { reason = try await snapshot.reliance(on: sales, of: stored, context) }
             if reason == nil, stored.gift == nil || !gifts.contains(where: { $0?.id == stored.gift }) {
                 batch.removedDecisions.append(stored)
-                batch.removedSale = stored.createdSale
+                batch.removedSales = sales.map(\.id)
                 continue
             }
             batch.decisions.append(decision)
-            if stored.createdSale != nil, stored.appearances.first?.upload == upload.id, let sale = stored.target {
-                let amount = stored.money.amount
-                batch.upload.keep(KeptMoney(sale, amount: amount, on: stored.date, because: reason ?? .document))
+            for sale in sales where stored.appearances.first?.upload == upload.id {
+                let id = MoneyReference(.sale, sale.id.rawValue)
+                let amount = stored.parts.isEmpty ? stored.money.amount : sale.money.amount
+                batch.upload.keep(KeptMoney(id, amount: amount, on: stored.date, because: reason ?? .document))
             }
         }
         if decisions.isEmpty {

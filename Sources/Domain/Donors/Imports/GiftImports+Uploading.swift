@@ -45,6 +45,7 @@ extension GiftImports {
         if upload.layout == nil {
             let level = context.database.level
             upload.layout = try ImportLayout(detectingIn: part, isWhole: isWhole, rules: rules, at: level)
+            if upload.isReconciled { upload.layout?.prepareAsStatement(head: part) }
         }
         guard upload.size + part.count <= GiftImport.maxBytes else {
             throw DomainError.invalid("/file", "too-large", "must have at most \(GiftImport.maxBytes >> 20) MiB")
@@ -94,6 +95,7 @@ extension GiftImports {
     ) async throws -> ImportLinks {
         guard var layout = upload.layout else { throw DomainError.invalid("/file", "empty", "must not be empty") }
         known?.apply(to: &layout)
+        if upload.isReconciled { layout.rules?.isBank = true }
         var links = ImportLinks()
         for _ in 0..<Self.maxAnalyses {
             let books = upload.isPlanned ? ImportComparison(upload, context) : nil

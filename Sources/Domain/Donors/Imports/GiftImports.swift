@@ -13,6 +13,7 @@ package struct GiftImports: Sendable {
     ///
     /// - Parameters:
     ///   - key: Its fingerprint is replaced by that of the file and the event.
+    ///   - reconciles: Whether it is a bank statement whose lines staff decide one by one.
     ///   - nextChunk: Returns the file's next bytes, or nil at its end.
     /// - Throws: ``DomainError`` `invalid`, `event-closed` or `storage-quota-exceeded`.
     package func upload(
@@ -20,6 +21,7 @@ package struct GiftImports: Sendable {
         of organization: OrganizationID,
         by user: UserID,
         once key: RequestKey?,
+        reconciles: Bool = false,
         reading nextChunk: () async throws -> [UInt8]?,
         answer: (GiftImport) -> RecordedResponse
     ) async throws -> IdempotentResult {
@@ -32,6 +34,10 @@ package struct GiftImports: Sendable {
         let level = context.database.level
         var rules = level >= .importRules ? ImportRules(timeZone: zone, isPlanned: level >= .importPlans) : nil
         rules?.keepsDecisions = level >= .lineDecisions
+        if reconciles {
+            guard level >= .bankLines else { throw DomainError.upgradeNotFinished }
+            rules?.reconciles = true
+        }
         // Each batch rewrites the import together with the organization's rows.
         let id: GiftImportID = try await context.services.mint(near: Bucket(of: organization))
         var upload = GiftImport(id, to: event, of: organization, in: cause.currency, at: snapshot.timestamp.instant)
@@ -91,7 +97,7 @@ package struct GiftImports: Sendable {
 
     /// A file may come again with other ticks, or if it was booked without rules and they find something to correct.
     static func duplicate(of upload: GiftImport, _ txn: Transaction) async throws -> GiftImportID? {
-        guard let id = try await earlierImport(ofSameFile: upload, txn) else { return nil }
+        guard !upload.isReconciled, let id = try await earlierImport(ofSameFile: upload, txn) else { return nil }
         guard let rules = upload.layout?.rules else { return id }
         guard let earlier = try await txn.record(GiftImport.self, at: DonorKeys.giftImport(id))?.record.layout?.rules
         else {
@@ -156,35 +162,53 @@ package struct GiftImports: Sendable {
     ) async throws -> IdempotentResult {
         let version = try await compareAgain(id, seen: seen, by: user)
         return try await Requests(context.services).run(key, RequestSubject(.changedImport, id)) { txn in
-            let found = try await find(id, user, txn)
-            var upload = found.record
-            if upload.status == .running || upload.status == .done { return answer(upload) }
-            try Self.checkConfirmable(found, seen: version, total: await largestTotal(of: upload, txn))
-            if upload.isPlanned {
-                upload.confirmedAt = try await txn.now()
-                upload.layout?.rules?.asksFirst = version != nil
-                if let certifiedElsewhere { upload.layout?.rules?.certifiedElsewhere = certifiedElsewhere }
-            }
-            upload.duplicateOf = try await Self.duplicate(of: upload, txn)
-            if let key = KnownLayout.key(of: upload), let known = upload.layout.flatMap({ KnownLayout($0) }) {
-                txn.put(known, at: key)
-            }
-            if upload.makesDecisions { upload.actor = user }
-            upload.preview.removePersonalData()
-            if upload.duplicateOf != nil || upload.preview.rows + upload.preview.leftOut == 0 {
-                (upload.status, upload.skipped) = (.done, upload.preview.rows)
-                upload.layout?.rules?.donors = [:]
-                txn.deleteFile(of: upload)
-                try await txn.releaseStorage(at: upload.key)
-            } else {
-                (upload.status, upload.position) = (.running, upload.layout?.start ?? upload.position)
-                txn.put(DonorReference(id), at: DonorKeys.file(upload))
-                let sum = Money(upload.preview.sum, upload.currency)
-                try await start(upload, .giftsImported, sum, count: upload.preview.rows, by: user, txn)
-            }
-            try await txn.save(upload, replacing: found.record)
-            return answer(upload)
+            answer(try await confirm(id, seen: version, certifiedElsewhere: certifiedElsewhere, by: user, in: txn))
         }
+    }
+
+    func confirm(
+        _ id: GiftImportID,
+        seen version: Timestamp?,
+        certifiedElsewhere: Bool?,
+        by user: UserID,
+        in txn: Transaction
+    ) async throws -> GiftImport {
+        let found = try await find(id, user, txn)
+        var upload = found.record
+        if upload.status == .running || upload.status == .done { return upload }
+        try Self.checkConfirmable(found, seen: version, total: await largestTotal(of: upload, txn))
+        if upload.isPlanned {
+            upload.confirmedAt = try await txn.now()
+            upload.layout?.rules?.asksFirst = version != nil
+            if let certifiedElsewhere { upload.layout?.rules?.certifiedElsewhere = certifiedElsewhere }
+        }
+        upload.duplicateOf = try await Self.duplicate(of: upload, txn)
+        if let key = KnownLayout.key(of: upload), let known = upload.layout.flatMap({ KnownLayout($0) }) {
+            txn.put(known, at: key)
+        }
+        if upload.makesDecisions { upload.actor = user }
+        upload.preview.removePersonalData()
+        if upload.duplicateOf != nil || upload.preview.rows + upload.preview.leftOut == 0 {
+            (upload.status, upload.skipped) = (.done, upload.preview.rows)
+            upload.layout?.rules?.donors = [:]
+            txn.deleteFile(of: upload)
+            try await txn.releaseStorage(at: upload.key)
+        } else {
+            (upload.status, upload.position) = (.running, upload.layout?.start ?? upload.position)
+            if !upload.isReconciled { txn.put(DonorReference(id), at: DonorKeys.file(upload)) }
+            let preview = upload.preview
+            let sum = Money(preview.forecast?.bookableSum ?? preview.sum, upload.currency)
+            try await start(
+                upload,
+                .giftsImported,
+                sum,
+                count: preview.forecast?.bookable ?? preview.rows,
+                by: user,
+                txn
+            )
+        }
+        try await txn.save(upload, replacing: found.record)
+        return upload
     }
 
     /// Renews a preview if the books have changed since, and returns the version to confirm.
@@ -286,6 +310,8 @@ package struct GiftImports: Sendable {
         book.activeImport = upload.id
         txn.put(book, at: key)
         try txn.schedule(ImportJob(upload), at: Home(of: upload.organization), due: context.services.now)
+        // Each of its lines is logged when it is booked.
+        if upload.isReconciled, upload.status == .running { return }
         try await context.services.recordActivity(
             action,
             by: user,

@@ -21,7 +21,7 @@ struct ImportAnalysis {
         try await survey(ImportRowReader(layout, in: currency, at: now), pass)
         guard layout.columns[.amount] != nil, layout.columns[.date] != nil else { return }
         let reader = ImportRowReader(self.layout, in: currency, at: now)
-        if let rules = self.layout.rules,
+        if let rules = self.layout.rules, !rules.reconciles,
             rules.hasNegativeAmounts || !rules.filters.isEmpty || self.layout.columns[.transactionId] != nil
         {
             var (classifier, survey) = (RowClassifier(reader), LinkSurvey())

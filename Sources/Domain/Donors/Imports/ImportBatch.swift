@@ -19,9 +19,11 @@ struct ImportBatch {
     var changes: [ImportChange] = []
     var decisions: [LineDecision] = []
     var removedDecisions: [LineDecision] = []
-    /// A batch has at most one of each, because each changes records in other partitions.
+    /// A batch has these for at most one line, because they change records in other partitions.
     var payment: LinePayment?
-    var removedSale: ReservationID?
+    var removedSales: [ReservationID] = []
+    /// The line whose deposit, bounce, refund or payment of Gift Aid is taken back.
+    var reversed: LineDecision?
     /// A gift whose line staff have given to another donor.
     var reassigned: (gift: OfflineGiftID, donor: DonorChoice)?
     /// The gifts that an undo passes to another import.
@@ -65,7 +67,8 @@ struct ImportBatch {
             for change in all { txn.put(change, at: change.key(in: upload)) }
             upload.changeCount += all.count
         }
-        try await removeSale(in: txn, context)
+        for id in removedSales { try await removeSale(id, in: txn, context) }
+        try await reverseParts(for: &upload, in: txn, context)
         try await writeDecisions(for: &upload, added: gifts, in: book, context)
         try await book.save()
         for (digest, row) in rows.sorted(by: { $0.key.bytes.lexicographicallyPrecedes($1.key.bytes) }) {
@@ -90,8 +93,17 @@ struct ImportBatch {
         return try await book.update(ids: [gift]) { ($0.contact, $0.showsName) = (id, false) }
     }
 
-    private func removeSale(in txn: Transaction, _ context: DonorContext) async throws {
-        guard let id = removedSale, let user = upload.actor,
+    private func reverseParts(for upload: inout GiftImport, in txn: Transaction, _ context: DonorContext) async throws {
+        guard let line = reversed, let user = upload.actor, let keeper = context.bankKeeper else { return }
+        for part in line.parts where part.isKeepers {
+            guard try await !keeper.reverse(part, BankClerk(line, by: user, context), in: txn), let id = part.target
+            else { continue }
+            upload.keep(KeptMoney(id, amount: part.amount, on: line.date, because: .staff))
+        }
+    }
+
+    private func removeSale(_ id: ReservationID, in txn: Transaction, _ context: DonorContext) async throws {
+        guard let user = upload.actor,
             let sale = try await txn.record(OfflineSale.self, at: OfflineSale.key(id, of: upload.organization))?.record
         else { return }
         var payment = sale.payment

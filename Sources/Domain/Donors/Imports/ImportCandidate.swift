@@ -39,6 +39,7 @@ struct ImportCandidate {
     let isInStatement: Bool
     /// A keyed digest of a statement's ``LineFacts/payer``.
     let payer: UInt64?
+    let standingOrder: UInt64?
     /// Replaces the donor that the row names.
     let assignedDonor: DonorChoice?
 
@@ -136,14 +137,15 @@ struct ImportCandidate {
             let (rules, fund) = (reader.layout.rules, reader.cell(.fund, cells))
             let event = (fund.isEmpty ? nil : rules?.funds[ImportForecast.Fund.number(of: fund)]) ?? event
             let id = action == .deduct ? payment.relatedID : payment.transactionID
-            let donor = payment.entry.donor?.identity(secrets) ?? .zero
+            let written = reading.content == nil ? payment : (try? reader.payment(cells)) ?? payment
+            let donor = written.entry.donor?.identity(secrets) ?? .zero
             var contents: [DonorDigest] = []
             if action != .deduct, !reading.link.hasTwin {
-                var own = payment.entry
+                var own = written.entry
                 own.date = payment.writtenDate
                 contents = [digest(own, from: donor, to: event)]
                 contents += misread(cells, own.date, contents, event)
-                if own.donor == nil, let description = payment.description {
+                if own.donor == nil, let description = written.description {
                     // An earlier import may have read the description as the name.
                     contents.append(digest(own, from: ContactDetails(name: description).identity(secrets), to: event))
                 }
@@ -189,8 +191,14 @@ struct ImportCandidate {
                 layout: fingerprint,
                 isInStatement: reader.statement.isStatement,
                 payer: payer.flatMap { key?.digest(of: $0.utf8) },
+                standingOrder: rules?.reconciles == true ? standingOrder(of: payment) : nil,
                 assignedDonor: (answer == .assign ? question?.donorChoice(rules) : nil) ?? knownDonor
             )
+        }
+
+        private func standingOrder(of payment: ImportedPayment) -> UInt64? {
+            let direction = reader.currency.code + (payment.isNegative ? "-" : "+")
+            return payment.facts.standingOrder.flatMap { key?.digest(of: (direction + $0).utf8) }
         }
 
         private func answeredAction(_ reading: RowClassifier.Reading) -> Action? {

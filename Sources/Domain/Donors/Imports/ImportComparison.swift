@@ -57,6 +57,10 @@ final class ImportComparison {
         let own = try await ownCharges.lines(among: rows, snapshot)
         var lines = LineCounter.Result()
         if upload.keepsDecisions { lines = try await counter.identify(rows, rowReader, key, snapshot) }
+        if upload.isReconciled {
+            guard counter.firstUncountedLine != nil else { return }
+            throw DomainError.invalid("/file", "too-many-rows", "has too many equal lines: divide it by month")
+        }
         proposals.taken.formUnion(lines.decisions.values.flatMap(\.claims))
         try await findOrderLines(among: rows, lines, snapshot)
         var candidates: [Row] = []
@@ -94,11 +98,18 @@ final class ImportComparison {
         about refunds: [(question: ImportPlan.Question, line: LineFacts)],
         _ snapshot: Snapshot
     ) async throws {
-        let recorded =
-            upload.keepsDecisions ? try await matcher?.recordedReturns(like: refunds.map(\.line), snapshot) : nil
-        for (index, refund) in refunds.enumerated() {
-            var question = refund.question
-            if let match = recorded?[index].first { (question.match, question.proposal) = (match, .skip) }
+        let days = upload.keepsDecisions ? refunds.map(\.line.entry.date) : []
+        let book = try await BankBook(of: upload.organization, near: days, snapshot, context)
+        let returns = (book.entries + book.explained).flatMap { entry in
+            (entry.item.payment?.movements ?? []).filter { $0.amount < 0 }.map { (item: entry.item, movement: $0) }
+        }
+        for (var question, line) in refunds {
+            let match = returns.first { item, movement in
+                movement.amount == -line.entry.amount
+                    && abs(movement.date.daysSince1970 - line.day) <= MoneyMatcher.maxDays
+                    && LineWords(line).hasName(of: MoneyLabel(item))
+            }
+            if let match { (question.match, question.proposal) = (match.item.id, .skip) }
             ask(question)
         }
     }
@@ -182,6 +193,11 @@ final class ImportComparison {
         let payer = payment.facts.payer.map { importHash($0) } ?? UInt64(question.line)
         question.payer = payer
         if let known {
+            // Many people write the same purpose, so a description counts only if it has the donor's name.
+            let spellings = donors.first?.name.map { PersonName($0).spellingsOfLastName } ?? []
+            guard payment.entry.donor != nil || payment.facts.words.contains(where: spellings.contains) else {
+                return true
+            }
             if known.isConfirmed, plan.donors.count < ImportPlan.maxQuestions { plan.donors[payer] = known.donor }
             if plan.donors[payer] == nil { question.donor = known.donor }
             return question.donor != nil

@@ -57,20 +57,26 @@ extension OfflineGift {
 }
 
 extension Snapshot {
-    func sale(createdBy decision: LineDecision) async throws -> OfflineSale? {
-        guard let id = decision.createdSale else { return nil }
-        return try await record(OfflineSale.self, at: OfflineSale.key(id, of: decision.organization))?.record
+    func sales(createdBy decision: LineDecision) async throws -> [OfflineSale] {
+        let keys = decision.created(.sale).map { OfflineSale.key(ReservationID($0.id), of: decision.organization) }
+        return keys.isEmpty ? [] : try await optionalRecords(OfflineSale.self, at: keys).compactMap(\.self)
     }
 
-    /// Returns what relies on the sale that a line has created, apart from that line.
-    func reliance(onSaleOf decision: LineDecision, _ context: DonorContext) async throws -> KeptMoney.Reason? {
+    /// Returns what relies on the sales that a line has created, apart from that line.
+    func reliance(
+        on sales: [OfflineSale],
+        of decision: LineDecision,
+        _ context: DonorContext
+    ) async throws -> KeptMoney.Reason? {
         let organization = decision.organization
-        guard let target = decision.target, let sale = try await sale(createdBy: decision) else { return nil }
-        if sale.isVoid || sale.isCorrected || !sale.payment.refunds.isEmpty { return .staff }
-        for provider in context.moneyProviders where try await provider.isDeposited(sale.id, of: organization, in: self)
-        {
-            return .deposit
+        for sale in sales {
+            if sale.isVoid || sale.isCorrected || !sale.payment.refunds.isEmpty { return .staff }
+            for provider in context.moneyProviders
+            where try await provider.isDeposited(sale.id, of: organization, in: self) {
+                return .deposit
+            }
         }
-        return try await claims(of: [target], organization)[0].contains { $0.id != decision.id } ? .otherImport : nil
+        let lines = try await claims(of: sales.map { MoneyReference(.sale, $0.id.rawValue) }, organization)
+        return lines.joined().contains { $0.id != decision.id } ? .otherImport : nil
     }
 }

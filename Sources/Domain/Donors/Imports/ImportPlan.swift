@@ -103,7 +103,7 @@ struct ImportPlan: Record, Hashable {
 
         /// The donor that the answer `assign` means.
         func donorChoice(_ rules: ImportRules?) -> DonorChoice? {
-            payer.flatMap { rules?.donors[$0] } ?? donor.map { DonorChoice(id: $0) }
+            payer.flatMap { rules?.donors[UInt64(line)] ?? rules?.donors[$0] } ?? donor.map { DonorChoice(id: $0) }
         }
 
         func answer(_ rules: ImportRules?) -> ImportAnswer? {

@@ -44,6 +44,14 @@ extension ImportRules {
         }
     }
 
+    /// An answer belongs to its line. It extends to the payer's other lines only while all answers for them agree.
+    mutating func name(_ donor: DonorChoice, for line: Int, from payer: UInt64, _ questions: [Int: ImportPlan.Question])
+    {
+        (donors[UInt64(line)], answers[line]) = (donor, .assign)
+        let named = donors.filter { questions[Int(clamping: $0.key)]?.payer == payer }
+        donors[payer] = named.values.allSatisfy { $0 == donor } ? donor : nil
+    }
+
     private mutating func set(_ answer: ImportAnswer, of line: Int) {
         answers[line] = nil
         switch answer {
@@ -65,7 +73,9 @@ extension ImportRules {
         case .ignored: if !retickedLines.contains(line) { excludedLines.insert(line) }
         case .refund: answers[line] = answers[line] ?? .deduct
         case .unchanged: answers[line] = answers[line] ?? .skip
-        case .gift, .payment, .recorded: break
+        // The books have this refund, so it must not be deducted again.
+        case .recorded where decision.money.amount < 0: answers[line] = .skip
+        case .gift, .payment, .recorded, .open: break
         }
     }
 

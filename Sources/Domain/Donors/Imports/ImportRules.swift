@@ -41,8 +41,10 @@ package struct ImportRules: Record, Hashable {
     var separateLines: Set<Int> = []
     /// The lines that match an order. A word such as `invoice` does not leave them out.
     var orderLines: Set<Int> = []
-    /// By ``ImportPlan/Question/payer``, until the import is done.
+    /// By line and, unless its lines disagree, by ``ImportPlan/Question/payer``. Kept until the import is done.
     var donors: [UInt64: DonorChoice] = [:]
+    /// Whether confirming only stores the lines, for staff to decide. Needs ``FeatureLevel/bankLines``.
+    var reconciles = false
     package var unknownFields = UnknownFields()
 
     init(timeZone: String?, isPlanned: Bool = false) { (self.timeZone, self.isPlanned) = (timeZone, isPlanned) }
@@ -77,6 +79,7 @@ package struct ImportRules: Record, Hashable {
         asksFirst = try reader.flag(ifPresent: 13) ?? false
         certifiedElsewhere = try reader.flag(ifPresent: 14)
         keepsDecisions = try reader.flag(ifPresent: 15) ?? false
+        reconciles = try reader.flag(ifPresent: 30) ?? false
         isBank = try reader.flag(ifPresent: 16)
         retickedLines = Set(try reader.numbers(17).map { Int(clamping: $0) })
         separateLines = Set(try reader.numbers(18).map { Int(clamping: $0) })
@@ -110,6 +113,7 @@ package struct ImportRules: Record, Hashable {
         let named = donors.sorted { $0.key < $1.key }
         writer.numbers(20, named.map(\.key))
         writer.records(21, named.map(\.value))
+        writer.flag(30, reconciles ? true : nil)
     }
 }
 

@@ -21,6 +21,8 @@ struct RowClassifier {
         var unknown: [ImportFilter.Value] = []
         var link: ImportLinks.Link
         var outcome = Outcome.undecided
+        /// The identity of a reconciled line, whose ``payment`` no longer has the file's own texts.
+        var content: [UInt8]?
 
         init(line: Int) {
             self.line = line
@@ -46,12 +48,15 @@ struct RowClassifier {
 
     let reader: ImportRowReader
     let links: ImportLinks
+    private let statement: StatementReader?
     /// For each filter, the values of the first distinct cells.
     private var cache: [[String: ImportFilter.Value?]]
 
     init(_ reader: ImportRowReader, _ links: ImportLinks = ImportLinks()) {
         self.reader = reader
         self.links = links
+        let reconciles = reader.layout.rules?.reconciles == true
+        statement = reconciles ? StatementReader(reader.layout, in: reader.currency, at: reader.now) : nil
         cache = Array(repeating: [:], count: reader.layout.rules?.filters.count ?? 0)
     }
 
@@ -59,6 +64,15 @@ struct RowClassifier {
     mutating func read(_ row: CSVRows.Row) -> Reading? {
         guard !row.isBlank, row.cells != reader.layout.headers else { return nil }
         var reading = Reading(line: row.line)
+        if let statement {
+            switch statement.read(row) {
+            case .line(let entry):
+                (reading.payment, reading.content, reading.outcome) = (entry.payment, entry.content, .gift)
+            case .error(let error): reading.outcome = .error(error)
+            case nil: return nil
+            }
+            return reading
+        }
         do {
             guard let cells = row.cells else {
                 throw ImportRowReader.Invalid(

@@ -14,6 +14,17 @@ extension Snapshot {
         return orders
     }
 
+    /// Returns the orders that await payment through their link, among the latest reservations of some events.
+    package func ordersWithLinks(at events: [EventID], examining limit: Int) async throws -> [Reservation] {
+        var latest: [Reservation] = []
+        for list in try await nonEmptyLists(events.map { TicketKeys.reservations(of: $0) }) where latest.count < limit {
+            latest += try await all(Reservation.ofEvent, under: list).collect(limit: limit - latest.count).items.map(
+                \.record
+            )
+        }
+        return latest.filter { $0.staffOrder != nil && $0.status(at: timestamp.instant) == .held }
+    }
+
     /// Returns the reservations that exist, in order.
     package func reservations(anyHolder ids: [ReservationID]) async throws -> [Reservation] {
         let holders: [ReservationHolder?] = try await optionalRecords(at: ids.map { TicketKeys.holder(of: $0) })

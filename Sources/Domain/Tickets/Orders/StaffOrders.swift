@@ -3,7 +3,7 @@ package import DomainCore
 internal import DomainEvents
 internal import DomainNotifications
 internal import DomainPayments
-internal import KVStore
+package import KVStore
 
 /// Tickets that organizers add for a guest: free, paid offline, unpaid, or held until the guest pays through a link.
 ///
@@ -137,6 +137,25 @@ package struct StaffOrders: Sendable {
             try held.requireHold(at: try await txn.now())
             return answer(try await issue(held, replacing: held, tickets, entry, of: event, by: key.caller, in: txn))
         }
+    }
+
+    /// Issues the tickets of an order that awaits payment through its link. The payment gets the order's id.
+    package func payInFull(
+        _ held: Reservation,
+        with entry: OfflineSale.Entry,
+        by user: UserID,
+        in txn: Transaction
+    ) async throws {
+        let event = try await context.event(held.event, organizedBy: user, or: .notFound, in: txn)
+        try event.requireStaffSales()
+        try held.requireHold(at: try await txn.now())
+        guard entry.amount == held.price.amount else {
+            let rule = "must be the order's price. Record any other amount on the order's page first"
+            throw DomainError.invalid("/amount", "out-of-range", rule)
+        }
+        let homes = Array(repeating: Home(of: held.event), count: Int(held.places))
+        let tickets = try await services.ids.mint(at: homes).sorted().map { TicketID($0) }
+        _ = try await issue(held, replacing: held, tickets, entry, of: event, by: user, in: txn)
     }
 
     // MARK: Steps

@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import KVStore
 
 /// Follows the stored decisions of lines, and stores new ones.
 extension BatchPlanner {
@@ -41,6 +42,10 @@ extension BatchPlanner {
         var decision = LineDecision(kind, id, candidate.payment, layout: candidate.layout, in: upload)
         if let earlier = decisions[id], earlier.kind == kind { decision = earlier }
         decision.payer = candidate.payer
+        decision.standingOrder = candidate.standingOrder
+        if kind == .open || kind == .ignored && candidate.isInStatement && level >= .bankLines {
+            decision.text = BankText(candidate.payment)
+        }
         if kind != .recorded, candidate.answer != nil, let match = candidate.question?.match {
             decision.declined = [match.id]
         }

@@ -27,8 +27,7 @@ extension GiftImports {
         _ = try await context.database.transact { txn in
             let old = try await find(id, user, txn).record
             let organization = old.organization
-            let book = try await txn.record(ContactBook.self, at: DonorKeys.book(of: organization))?.record
-            guard book?.activeImport == nil else { throw DomainError.importRunning }
+            try await txn.requireNoImport(of: organization)
             let snapshot = try await DonorBook.open([organization], in: txn, context.database)
             let list = DecisionKeys.lines(in: id, of: organization).appending(UInt64(line))
             let stored = try await snapshot.decisions(under: [list], limit: 1, of: organization)[0]
@@ -39,6 +38,7 @@ extension GiftImports {
             try await plan(new, replacing: current, &batch, snapshot)
             if batch.decisions == stored, batch.reassigned == nil { return }
             guard try await batch.write(in: txn, context).unpaid == old.unpaid else { throw Self.unknownTarget }
+            if batch.decisions.first?.parts.isEmpty != false { try await txn.count(current.decision, in: id, sign: -1) }
             try await txn.touchContactBook(of: organization)
             try await context.services.recordActivity(
                 ActivityAction("import-line-changed", "changed the decision about an imported line"),
@@ -64,6 +64,7 @@ extension GiftImports {
         _ snapshot: Snapshot
     ) async throws {
         let (old, upload) = (current.decision, batch.upload)
+        if new.kind == .open { return try await planReopening(current, &batch, snapshot) }
         guard new.kind.isFinal, old.kind.isFinal, old.money.amount > 0 else {
             let rule = "must be gift, payment, recorded or ignored, for a line of money that came in"
             throw DomainError.invalid("/decision", "unknown-value", rule)
@@ -84,14 +85,14 @@ extension GiftImports {
             batch.reassigned = (gift.id, donor)
             return batch.decisions.append(decision)
         }
-        try await planRemoval(of: old, gift, &batch, snapshot)
+        try await planRemoval(of: old, &batch, snapshot)
         if old.kind == .recorded, let denied = old.target { decision.declined.append(denied.id) }
-        (decision.kind, decision.gift, decision.target, decision.order, decision.donor) = (new.kind, nil, nil, nil, nil)
+        decision.reset(to: new.kind)
         let entry = OfflineGiftEntry(
             amount: old.money.amount,
             date: old.date,
             method: upload.layout?.rules?.isBank == true ? .transfer : gift?.method ?? .other,
-            donor: donor?.name.map { ContactDetails(name: $0) },
+            donor: (donor == nil ? old.text?.payer : donor?.name).map { ContactDetails(name: $0) },
             reference: gift?.reference
         )
         switch new.kind {
@@ -117,8 +118,21 @@ extension GiftImports {
         case .recorded:
             decision.target = current.alternatives.map(\.id).first { $0.id == new.target && !$0.kind.isDue }
             if decision.target == nil { throw Self.unknownTarget }
-        case .ignored, .refund, .unchanged: break
+        case .ignored, .refund, .unchanged, .open: break
         }
+        batch.decisions.append(decision)
+    }
+
+    private func planReopening(_ line: DecidedLine, _ batch: inout ImportBatch, _ snapshot: Snapshot) async throws {
+        guard context.database.level >= .bankLines else { throw DomainError.upgradeNotFinished }
+        var decision = line.decision
+        guard batch.upload.isStatement, decision.kind.isFinal || decision.kind == .open else {
+            let rule = "can be open only for a bank's line that has not changed another line's gift"
+            throw DomainError.invalid("/decision", "unknown-value", rule)
+        }
+        try await planRemoval(of: decision, &batch, snapshot)
+        decision.reset(to: .open)
+        decision.text = line.decision.text ?? BankText(describing: line.subject)
         batch.decisions.append(decision)
     }
 
@@ -130,48 +144,50 @@ extension GiftImports {
         _ snapshot: Snapshot
     ) async throws -> OfflineGiftID {
         let (upload, now) = (batch.upload, snapshot.timestamp.instant)
-        let id: OfflineGiftID = try await context.services.ids.mint()
-        let event = old?.event ?? upload.event
-        var gift = OfflineGift(
-            id,
-            entry,
-            from: contact,
-            to: event,
-            of: upload.organization,
-            in: upload.currency,
-            at: now
-        )
-        (gift.importID, gift.row) = (upload.id, .zero)
-        gift.certifiedElsewhere = old?.certifiedElsewhere ?? upload.layout?.rules?.certifiedElsewhere
+        var gift = try await upload.newGift(entry, from: contact, to: old?.event ?? upload.event, at: now, context)
+        gift.certifiedElsewhere = old?.certifiedElsewhere ?? gift.certifiedElsewhere
         batch.added.append((gift, entry.donor))
         if let contact { batch.keptDonors.insert(contact) }
-        return id
+        return gift.id
     }
 
     /// Receipts, claims and promises follow the removal. Other movements of the same money prevent it.
     private func planRemoval(
         of decision: LineDecision,
-        _ gift: OfflineGift?,
         _ batch: inout ImportBatch,
         _ snapshot: Snapshot
     ) async throws {
-        var isNeeded = false
-        if let sale = try await snapshot.sale(createdBy: decision), sale.payment.status != .removed {
-            isNeeded = try await snapshot.reliance(onSaleOf: decision, context) != nil
-            batch.removedSale = sale.id
-        }
-        if let gift {
-            let dependents = try await ImportDependents(of: [gift], rows: [:], in: batch.upload, snapshot, context)
+        let sales = try await snapshot.sales(createdBy: decision).filter { $0.payment.status != .removed }
+        var isNeeded = try await snapshot.reliance(on: sales, of: decision, context) != nil
+        (batch.removedSales, batch.reversed) = (sales.map(\.id), decision)
+        let ids = decision.created(.offlineGift).map { OfflineGiftID($0.id) }
+        let gifts = try await snapshot.offlineGifts(withIDs: ids, of: decision.organization).compactMap(\.self)
+        let dependents = try await ImportDependents(of: gifts, rows: [:], in: batch.upload, snapshot, context)
+        batch.keptDonors = dependents.donors
+        batch.rows = try await snapshot.importedRows(gifts.compactMap(\.row), of: batch.upload)
+        for gift in gifts {
             let isShared = dependents.claims[gift.id]?.contains { $0.id != decision.id } == true
             let hasMoved = !gift.refunds.isEmpty || gift.payment.bouncedOn != nil || gift.isVoidedByImport
             isNeeded = isNeeded || isShared || hasMoved || dependents.reasons[gift.id] == .deposit
-            batch.keptDonors = dependents.donors
-            batch.rows = try await snapshot.importedRows(gift.row.map { [$0] } ?? [], of: batch.upload)
             batch.remove(gift)
         }
         guard isNeeded else { return }
         let detail =
             "A refund, bounce, deposit or other import relies on this line's money. Correct the payment itself."
         throw DomainError(.conflict, "import-changed-since", detail)
+    }
+}
+
+extension LineDecision {
+    fileprivate mutating func reset(to new: Kind) {
+        (kind, gift, target, order, donor) = (new, nil, nil, nil, nil)
+        (parts, text, answeredAt, isRemembered) = ([], nil, nil, false)
+    }
+}
+
+extension Transaction {
+    func requireNoImport(of organization: OrganizationID) async throws {
+        let book = try await record(ContactBook.self, at: DonorKeys.book(of: organization))?.record
+        guard book?.activeImport == nil else { throw DomainError.importRunning }
     }
 }

@@ -8,17 +8,12 @@ package struct DecidedLine: Sendable {
     /// The gift, sale or deposit that the line is.
     package let subject: MoneyItem?
     package let alternatives: [MoneyItem]
-    /// Recorded payments that may duplicate the line's booking, except those that staff have declined.
-    let repetitions: [MoneyMatch]
-
     /// Whether the line has booked money that staff have probably recorded again.
-    package var mayBeDuplicate: Bool { repetitions.contains(where: \.isProbableRepetition) }
+    package let mayBeDuplicate: Bool
 }
 
 extension GiftImports {
-    private static let linesCheckedForDuplicates = 200
     private static let maxAlternatives = 10
-    private static let maxLinesNearPayment = 20_000
 
     /// Returns a page of an import's decisions, in the file's order.
     package func decisions(of id: GiftImportID, _ page: PageRequest, for user: UserID) async throws -> Page<DecidedLine>
@@ -29,51 +24,6 @@ extension GiftImports {
         let found = try await snapshot.page(LineDecision.byImport, under: list, page)
         let lines = try await review(found.items.map(\.record), in: upload, snapshot)
         return Page(items: lines, places: found.places, next: found.next)
-    }
-
-    /// Returns those of the latest lines whose money staff have probably recorded again after the import.
-    package func likelyDuplicates(of organization: OrganizationID, for user: UserID) async throws -> [DecidedLine] {
-        let snapshot = try await context.snapshot(for: user, of: organization)
-        let list = DecisionKeys.booked(by: organization)
-        let latest = try await snapshot.decisions(
-            under: [list],
-            limit: Self.linesCheckedForDuplicates,
-            of: organization
-        )
-        return try await review(latest[0], snapshot).filter(\.mayBeDuplicate)
-    }
-
-    /// Returns the lines that may have booked the same money as a gift, sale or deposit. It checks no permission.
-    ///
-    /// A line under another name counts only if there is no likelier one.
-    package func lines(repeatedBy item: MoneyItem, of organization: OrganizationID) async throws -> [DecidedLine] {
-        let snapshot = try await context.database.snapshot()
-        let distance = item.id.kind == .sale ? MoneyCatalog.maxDaysByReference : MoneyMatcher.maxDays
-        let days = max(0, item.date.daysSince1970 - distance)...item.date.daysSince1970 + distance
-        let near = try await snapshot.bookedDecisions(on: days, limit: Self.maxLinesNearPayment, of: organization)
-        let found = try await review(near.filter { $0.money == item.money }, snapshot).compactMap { line in
-            line.repetitions.first { $0.id == item.id }.map { (line: line, match: $0) }
-        }
-        let probable = found.filter(\.match.isProbableRepetition)
-        return (probable.isEmpty ? found : probable).sorted { $0.match.distance < $1.match.distance }
-            .prefix(Self.maxAlternatives).map(\.line)
-    }
-
-    /// Reviews decisions of any imports.
-    private func review(_ decisions: [LineDecision], _ snapshot: Snapshot) async throws -> [DecidedLine] {
-        var (rest, found) = (decisions.filter { !$0.appearances.isEmpty }, [DecidedLine]())
-        // Matching depends only on an import's layout and currency.
-        while let first = rest.first {
-            let isAlike = { (other: LineDecision) in
-                other.layout == first.layout && other.money.currency == first.money.currency
-            }
-            let key = DonorKeys.giftImport(first.appearances[0].upload)
-            if let upload = try await snapshot.record(GiftImport.self, at: key)?.record {
-                found += try await review(rest.filter(isAlike), in: upload, snapshot)
-            }
-            rest.removeAll(where: isAlike)
-        }
-        return found
     }
 
     /// The file is deleted by now, so each line is matched under the name and reference of its money.
@@ -107,7 +57,8 @@ extension GiftImports {
                 appearance: decision.appearances.first { $0.upload == upload.id } ?? decision.appearances[0],
                 subject: subject,
                 alternatives: decision.money.amount > 0 ? Array(all.prefix(Self.maxAlternatives)) : [],
-                repetitions: subject != nil && decision.kind != .recorded ? open : []
+                mayBeDuplicate: subject != nil && decision.kind != .recorded
+                    && open.contains(where: \.isProbableRepetition)
             )
         }
     }

@@ -54,7 +54,9 @@ struct LineCounter {
         let lists = digests.map { DecisionKeys.all(of: organization).appending($0) }
         let stored = try await snapshot.decisions(under: lists, limit: Self.maxEqualLinesByBalance, of: organization)
         for (digest, decided) in zip(digests, stored) where decided.count < Self.maxEqualLinesByBalance {
-            renumber(groups[digest] ?? [], among: decided, separate: reader.layout.rules?.separateLines ?? [], &result)
+            let (equal, rules) = (groups[digest] ?? [], reader.layout.rules)
+            let separate = rules?.reconciles == true ? Set(equal.map(\.number)) : rules?.separateLines ?? []
+            renumber(equal, among: decided, separate: separate, &result)
         }
         return result
     }

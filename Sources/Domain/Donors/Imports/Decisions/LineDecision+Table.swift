@@ -23,6 +23,12 @@ enum DecisionKeys {
 
     static func booked(by organization: OrganizationID) -> DomainKey { prefix(8, organization) }
 
+    static func open(of organization: OrganizationID) -> DomainKey { prefix(10, organization) }
+
+    static func memory(of standingOrder: UInt64, _ organization: OrganizationID) -> DomainKey {
+        prefix(11, organization).appending(standingOrder)
+    }
+
     private static func prefix(_ byte: UInt8, _ organization: OrganizationID) -> DomainKey {
         DonorKeys.rows(.importIndexes, of: organization).appending(byte: byte)
     }
@@ -49,7 +55,7 @@ extension LineDecision: TableRecord {
             personalData: .deleted,
             where: .byte(4...4, at: 8)
         ),
-        indexes: [byImport, byClaim, byPayer, bookedByDay],
+        indexes: [byImport, byClaim, byPayer, bookedByDay, openByDay, byStandingOrder],
         key: { DecisionKeys.decision($0.id, of: $0.organization) }
     )
 
@@ -69,8 +75,19 @@ extension LineDecision: TableRecord {
     }
 
     private static let bookedByDay = index(8, "booked-decisions", key: "latest day first") { decision in
-        guard decision.kind == .gift || decision.kind == .payment else { return [] }
+        guard decision.kind == .gift || decision.kind == .payment || !decision.parts.isEmpty else { return [] }
         return [DecisionKeys.booked(by: decision.organization).appendingNewestFirst(decision.day)]
+    }
+
+    static let openByDay = index(10, "open-lines", key: "day │ line") { decision in
+        guard decision.kind == .open, let line = decision.appearances.first?.line else { return [] }
+        return [DecisionKeys.open(of: decision.organization).appending(decision.day).appending(UInt64(line))]
+    }
+
+    private static let byStandingOrder = index(11, "remembered-payers", key: "keyed digest │ latest first") {
+        decision in
+        guard let payer = decision.standingOrder, let time = decision.answeredAt else { return [] }
+        return [DecisionKeys.memory(of: payer, decision.organization).appendingNewestFirst(time)]
     }
 
     private var day: UInt64 { UInt64(date.daysSince1970) }
@@ -116,24 +133,24 @@ extension Snapshot {
         return ids.map { list in list.compactMap { found[$0] } }
     }
 
-    /// Returns the decisions that have booked a gift or a payment on some days, latest first.
+    /// Returns the decisions that have parts, a gift or a payment on some days, latest first.
     func bookedDecisions(
-        on days: ClosedRange<Int>,
+        on days: ClosedRange<CalendarDate>,
         limit: Int,
         of organization: OrganizationID
     ) async throws -> [LineDecision] {
         let list = DecisionKeys.booked(by: organization)
         let range = KeyRange(
-            list.appendingNewestFirst(UInt64(days.upperBound)).bytes,
-            list.appendingNewestFirst(UInt64(days.lowerBound)).range.upper
+            list.appendingNewestFirst(UInt64(days.upperBound.daysSince1970)).bytes,
+            list.appendingNewestFirst(UInt64(days.lowerBound.daysSince1970)).range.upper
         )
         let ids = try await firstKeys(in: [range], limit: limit)[0].map { LineID(endOf: $0) }
         let found = try await decisions(ids, of: organization)
         return ids.compactMap { found[$0] }
     }
 
-    /// Returns the decisions that account for each item. An item has about one for each source of files.
+    /// Returns the decisions that account for each item. An item has about one for each movement and source.
     func claims(of money: [MoneyReference], _ organization: OrganizationID) async throws -> [[LineDecision]] {
-        try await decisions(under: money.map { DecisionKeys.claims(of: $0, organization) }, limit: 8, of: organization)
+        try await decisions(under: money.map { DecisionKeys.claims(of: $0, organization) }, limit: 32, of: organization)
     }
 }

@@ -1,5 +1,4 @@
 package import DomainCore
-internal import DomainTickets
 package import KVStore
 
 extension FeatureLevel {
@@ -9,8 +8,8 @@ extension FeatureLevel {
 
 /// What a line of a file is to the books. The same line in any later file gets the same decision.
 ///
-/// It holds no text from the file, and finding it involves no donor record. It therefore survives a renaming, a
-/// bounce and an erasure. Outside bank statements, a line that became a gift needs none: ``ImportedRow`` counts it.
+/// Finding it involves no donor record, so it survives a renaming, a bounce and an erasure.
+/// Outside bank statements, a line that became a gift needs none: ``ImportedRow`` counts it.
 package struct LineDecision: Record, Hashable {
     /// The raw values are persisted.
     package enum Kind: UInt64, Hashable, Sendable, CaseIterable {
@@ -25,11 +24,13 @@ package struct LineDecision: Record, Hashable {
         case refund
         /// It contradicts an imported gift, which staff chose to keep.
         case unchanged
+        /// Staff have yet to decide. Needs ``FeatureLevel/bankLines``.
+        case open
 
         package var name: String { "\(self)" }
 
-        /// Whether it accounts for the line's money. The other kinds only repeat an answer.
-        package var isFinal: Bool { self != .refund && self != .unchanged }
+        /// Whether it accounts for the line's money.
+        package var isFinal: Bool { self != .refund && self != .unchanged && self != .open }
     }
 
     /// The position of the line in one import.
@@ -63,7 +64,15 @@ package struct LineDecision: Record, Hashable {
     /// The ids of recorded money that staff have said is another payment.
     var declined: [UInt64] = []
     /// The imports that contain it and are not undone, oldest first.
-    var appearances: [Appearance] = []
+    package internal(set) var appearances: [Appearance] = []
+    /// The members below need ``FeatureLevel/bankLines``. A line with parts has no ``target``.
+    package internal(set) var parts: [LinePart] = []
+    package internal(set) var text: BankText?
+    /// A keyed digest of ``LineFacts/standingOrder``.
+    var standingOrder: UInt64?
+    /// The timestamp at which staff have said whether to remember the decision for the payer.
+    var answeredAt: UInt64?
+    var isRemembered = false
     package var unknownFields = UnknownFields()
 
     /// The offline gift that represents the whole line.
@@ -77,12 +86,29 @@ package struct LineDecision: Record, Hashable {
 
     /// The recorded money that it accounts for.
     var claims: [MoneyReference] {
-        [gift.map { MoneyReference($0) }, target?.kind.isDue == false ? target : nil].compactMap(\.self)
+        var seen: Set<MoneyReference> = []
+        let all = [gift.map { MoneyReference($0) }, target?.kind.isDue == false ? target : nil] + parts.map(\.target)
+        return all.compactMap(\.self).filter { seen.insert($0).inserted }
     }
 
-    /// The id of the offline sale that it created.
-    var createdSale: ReservationID? {
-        kind == .payment && target?.kind == .sale ? target.map { ReservationID($0.id) } : nil
+    /// The parts that have created a gift or a sale.
+    var bookedParts: [LinePart] { parts.filter { ($0.action == .gift || $0.action == .pay) && !$0.isKeepers } }
+
+    /// Returns the gifts or the sales that it has created.
+    func created(_ wanted: MoneyReference.Kind) -> [MoneyReference] {
+        let all = !parts.isEmpty ? bookedParts.compactMap(\.target) : kind == .recorded ? [] : claims
+        return all.filter { $0.kind == wanted }
+    }
+
+    mutating func conclude(with parts: [LinePart]) {
+        self.parts = parts
+        let actions = Set(parts.map(\.action))
+        kind =
+            actions.contains(.pay)
+            ? .payment : actions.contains(.gift) ? .gift : actions == [.ignore] ? .ignored : .recorded
+        gift = created(.offlineGift).first.map { OfflineGiftID($0.id) }
+        payer = nil
+        if kind != .ignored { text = nil }
     }
 
     init(_ kind: Kind, _ id: LineID, _ payment: ImportedPayment, layout: UInt64, in upload: GiftImport) {
@@ -115,6 +141,11 @@ package struct LineDecision: Record, Hashable {
             Appearance(upload: GiftImportID($0), line: Int(clamping: $1))
         }
         order = try reader.number(ifPresent: 16)
+        parts = try reader.records(17)
+        text = try reader.record(ifPresent: 18)
+        standingOrder = try reader.number(ifPresent: 19)
+        answeredAt = try reader.number(ifPresent: 20)
+        isRemembered = try reader.flag(ifPresent: 21) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -134,5 +165,10 @@ package struct LineDecision: Record, Hashable {
         writer.numbers(14, appearances.map(\.upload.rawValue))
         writer.numbers(15, appearances.map { UInt64($0.line) })
         writer.number(16, order)
+        writer.records(17, parts)
+        writer.record(18, text)
+        writer.number(19, standingOrder)
+        writer.number(20, answeredAt)
+        writer.flag(21, isRemembered ? true : nil)
     }
 }

@@ -2,11 +2,23 @@ internal import DomainAccounts
 internal import DomainCore
 
 /// Identifies a line across an organization's files.
-struct LineID: Hashable, Sendable {
+package struct LineID: Hashable, Sendable {
     /// Of ``ImportRowReader/content(of:_:)``, under the organization's ``LineKey``.
     let digest: UInt64
     /// Numbers the lines that have the same content, from 0.
     var occurrence: Int
+}
+
+extension LineID: LosslessStringConvertible {
+    package var description: String { "\(String(digest, radix: 36))-\(occurrence)" }
+
+    package init?(_ text: String) {
+        let parts = text.split(separator: "-")
+        guard parts.count == 2, let digest = UInt64(parts[0], radix: 36), let occurrence = Int(parts[1]) else {
+            return nil
+        }
+        self.init(digest: digest, occurrence: occurrence)
+    }
 }
 
 /// An organization's random key for digests of lines and payers. It is created before the first decision is stored, so
@@ -28,7 +40,7 @@ extension ImportRowReader {
     ///
     /// They do not depend on the cause, the file's encoding and notations, or the order of its columns.
     func content(of reading: RowClassifier.Reading, _ cells: [String]) -> [UInt8]? {
-        reading.payment.map { content(of: $0, isUnpaid: reading.role == .unpaid, cells) }
+        reading.content ?? reading.payment.map { content(of: $0, isUnpaid: reading.role == .unpaid, cells) }
     }
 
     func content(of payment: ImportedPayment, isUnpaid: Bool, _ cells: [String]) -> [UInt8] {

@@ -22,8 +22,8 @@ struct LinePayment {
         var (decision, entry, contact) = (decision, entry, contact)
         if due.kind == .invoice {
             guard let sale = try await payInvoice(of: event, for: upload, in: book.txn, context) else { return nil }
-            (decision.target, decision.order) = (MoneyReference(.sale, sale.id.rawValue), due.id)
-            (entry.amount, entry.refunds) = (entry.amount - sale.money.amount, [])
+            (decision.target, decision.order) = (MoneyReference(.sale, sale.rawValue), due.id)
+            (entry.amount, entry.refunds) = (returnsExcess ? 0 : entry.amount - amount, [])
             if entry.amount == 0 { return decision }
         } else {
             guard let promise = try await context.promises?.promise(due, in: book.txn, book.reader.snapshot),
@@ -35,18 +35,8 @@ struct LinePayment {
                 contact = try await record(of: promise.user, named: person.name, in: book) ?? contact
             }
         }
-        let id: OfflineGiftID = try await context.services.ids.mint()
-        var gift = OfflineGift(
-            id,
-            entry,
-            from: contact,
-            to: event,
-            of: upload.organization,
-            in: upload.currency,
-            at: book.now
-        )
-        (gift.importID, gift.row) = (upload.id, .zero)
-        gift.certifiedElsewhere = upload.layout?.rules?.certifiedElsewhere ?? false
+        var gift = try await upload.newGift(entry, from: contact, to: event, at: book.now, context)
+        gift.certifiedElsewhere = gift.certifiedElsewhere ?? false
         gift = try await book.add([(gift, contact == nil ? entry.donor : nil)])[0]
         if due.kind == .promise { try await context.promises?.apply(gift, to: due, in: book.txn) }
         (decision.gift, decision.donor) = (gift.id, gift.contact)
@@ -58,19 +48,23 @@ struct LinePayment {
         for upload: GiftImport,
         in txn: Transaction,
         _ context: DonorContext
-    ) async throws -> OfflineSale? {
+    ) async throws -> ReservationID? {
         guard let user = upload.actor,
             let order = try await context.orders.order(ReservationID(due.id), of: upload.organization, in: txn),
-            order.outstanding >= amount
+            order.outstanding >= amount || order.status == .held
         else { return nil }
         let method = OfflineSale.Method(rawValue: entry.method.rawValue) ?? .transfer
         let reference = entry.reference?.split(whereSeparator: \.isWhitespace).joined(separator: " ")
         let paid = returnsExcess ? entry.amount : amount
         var payment = OfflineSale.Entry(amount: paid, method: method, date: entry.date, reference: reference)
         payment.allowsExcess = returnsExcess
+        if order.status == .held {
+            try await context.orders.payInFull(order, with: payment, by: user, in: txn)
+            return order.id
+        }
         let id = ReservationID(try await context.services.ids.mint(at: [Home(of: event)])[0])
         do {
-            return try await context.orders.addPayment(payment, to: order, newID: id, by: user, in: txn)
+            return try await context.orders.addPayment(payment, to: order, newID: id, by: user, in: txn).id
         } catch is DomainError {
             // For example, a card payment is in progress. The rest of the import must not wait for it.
             return nil
@@ -84,5 +78,21 @@ struct LinePayment {
         else { return nil }
         try await book.enroll([id])
         return id
+    }
+}
+
+extension GiftImport {
+    /// Returns a gift that only a ``LineDecision`` ties to its line.
+    func newGift(
+        _ entry: OfflineGiftEntry,
+        from contact: DonorID?,
+        to event: EventID,
+        at now: Instant,
+        _ context: DonorContext
+    ) async throws -> OfflineGift {
+        let new: OfflineGiftID = try await context.services.ids.mint()
+        var gift = OfflineGift(new, entry, from: contact, to: event, of: organization, in: currency, at: now)
+        (gift.importID, gift.row, gift.certifiedElsewhere) = (id, .zero, layout?.rules?.certifiedElsewhere)
+        return gift
     }
 }

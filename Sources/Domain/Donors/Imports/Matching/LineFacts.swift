@@ -9,6 +9,10 @@ struct LineFacts {
         mobile post office einzahlung bareinzahlung gutschrift dauerauftrag virement vir remise transferencia
         """
     )
+    /// With ``bankWords``, they describe a way of paying in, and no payer.
+    private static let channelWords = ImportVocabulary.set(
+        "remote online electronic atm teller edeposit id number no cr"
+    )
     private static let months = ImportVocabulary.set(
         """
         jan feb mar apr may jun jul aug sep sept oct nov dec january february march april june july august september \
@@ -47,17 +51,45 @@ struct LineFacts {
         return names
     }
 
+    /// All words of the line.
+    var words: [String] {
+        [entry.donor?.name, entry.reference, entry.note, description].flatMap { $0?.searchWords ?? [] }
+    }
+
     /// The payer without the numbers and months that change with each transfer. Nil for a text such as `CASH DEPOSIT`.
     /// Stored digests depend on it.
     var payer: String? {
-        let words = (entry.donor?.name ?? description ?? "").searchWords
-        let plain = words.filter { !$0.contains(where: \.isNumber) }
+        let named = (entry.donor?.name ?? description ?? "").searchWords
+        let plain = named.filter { !$0.contains(where: \.isNumber) }
         let own = plain.indices.filter { !Self.bankWords.contains(plain[$0]) }
-        guard own.contains(where: { !Self.months.contains(plain[$0]) }) else { return nil }
-        if let donor = entry.donor { return donor.identity }
+        guard own.contains(where: { !Self.months.contains(plain[$0]) && !Self.channelWords.contains(plain[$0]) }) else {
+            return nil
+        }
         // Jan and May are also names.
         let dates = own.dropFirst(2).filter { Self.months.contains(plain[$0]) }
-        return plain.indices.filter { !dates.contains($0) }.map { plain[$0] }.joined(separator: " ")
+        let name = entry.donor.map { [$0.identity] } ?? plain.indices.filter { !dates.contains($0) }.map { plain[$0] }
+        let numbers = words.filter { Self.isMemberNumber($0) && $0.first?.isLetter == true }
+        return (name + numbers).joined(separator: " ")
+    }
+
+    /// The payer and the purpose, because one payer may have a standing order for each cause. Stored digests depend on it.
+    var standingOrder: String? {
+        let lasting = words.filter {
+            $0.contains(where: \.isNumber) ? Self.isMemberNumber($0) : !Self.months.contains($0)
+        }
+        return payer.map { ([$0] + lasting).joined(separator: " ") }
+    }
+
+    static func isYear(_ word: String) -> Bool { word.count == 4 && Int(word).map((1990...2099).contains) == true }
+
+    /// Returns whether a word, such as `D0047`, may tell namesakes apart. A bank's own numbers are longer.
+    private static func isMemberNumber(_ word: String) -> Bool {
+        let label = String(word.prefix(while: \.isLetter))
+        let digits = word.dropFirst(label.count)
+        guard digits.allSatisfy(\.isNumber), !months.contains(label), !invoiceWords.contains(label) else {
+            return false
+        }
+        return ((label.isEmpty ? 3 : 1)...5).contains(digits.count) && !isYear(word)
     }
 
     /// The numbers in texts such as `INV-000012`, `inv12`, `Invoice no. 12` and `Paddle 113`.

@@ -10,6 +10,7 @@ struct MoneyCatalog {
     private static let maxDaysWhileDue = 14
 
     let query: MoneyQuery
+    private let isStatement: Bool
     private(set) var due: [MoneyItem] = []
     private var items: [MoneyReference: MoneyItem] = [:]
     private var recordedByAmount: [Int64: [MoneyItem]] = [:]
@@ -19,6 +20,7 @@ struct MoneyCatalog {
 
     /// - Parameter day: That of the earliest line.
     init(for upload: GiftImport, from day: Int, _ snapshot: Snapshot, _ context: DonorContext) async throws {
+        isStatement = upload.isStatement
         query = MoneyQuery(
             organization: upload.organization,
             events: try await snapshot.eventIDs(of: upload.organization).suffix(MoneyQuery.limit).reversed(),
@@ -61,7 +63,8 @@ struct MoneyCatalog {
                 case .deposit: abs(age) > MoneyMatcher.maxDays ? nil : donors.isEmpty ? .total : .amount
                 default: age >= 0 && donors.isEmpty ? .amount : nil
                 }
-            return basis.map { MoneyMatch(id: item.id, basis: $0, distance: abs(age)) }
+            let match = basis.map { MoneyMatch(id: item.id, basis: $0, distance: abs(age)) }
+            return item.id.kind == .sale && isStatement ? match?.onStatement(line, item.payment) : match
         }
     }
 
@@ -78,7 +81,7 @@ struct MoneyCatalog {
         }
         guard distance <= MoneyMatcher.maxDays, quoted.isEmpty else { return nil }
         if sale.isPaid(by: Self.names(line, donors)) { return .name }
-        if payers == .any, sale.movements.first?.account == .bank { return .amount }
+        if payers == .any, sale.method == .transfer { return .amount }
         return sale.names.isEmpty || line.entry.donor == nil && donors.isEmpty ? .amount : nil
     }
 
@@ -98,12 +101,6 @@ struct MoneyCatalog {
         }
     }
 
-    /// Returns the sales with a refund or a bounce that a line of outgoing money may be.
-    func sales(returning line: LineFacts, to donors: [Donor]) -> [MoneyReference] {
-        items.values.filter { line.isReturn(among: $0.movements) && $0.isPaid(by: Self.names(line, donors)) }
-            .map(\.id).sorted { $0.id < $1.id }
-    }
-
     /// Returns whether a line is probably a payment for tickets.
     func hasOrder(like line: LineFacts) -> Bool {
         recorded(like: line, from: []).contains { $0.basis <= .name }
@@ -116,7 +113,7 @@ struct MoneyCatalog {
 }
 
 extension MoneyItem {
-    fileprivate var comparisons: [PersonName.Comparison] { names.map { PersonName.Comparison(PersonName($0)) } }
+    var comparisons: [PersonName.Comparison] { names.map { PersonName.Comparison(PersonName($0)) } }
 
     fileprivate func isPaid(by payers: [PersonName.Comparison]) -> Bool {
         comparisons.contains { payers.contains(where: $0.matches) }

@@ -12,6 +12,8 @@ package struct MoneyReference: Record, Hashable {
         case invoice
         /// One person's commitments, under the id of the promiser.
         case promise
+        /// These need ``FeatureLevel/bankLines``: a payout, and a Gift Aid claim.
+        case payout, claim
 
         package var isGift: Bool { self == .offlineGift || self == .onlineGift }
         package var isDue: Bool { self == .invoice || self == .promise }
@@ -63,7 +65,14 @@ package struct MoneyItem: Sendable {
     package let names: [String]
     package let reference: String?
     let codes: [Code]
-    let movements: [OfflinePayment.Movement]
+    /// Of an offline gift or sale.
+    let payment: OfflinePayment?
+    var depositedOn: CalendarDate?
+    package var isDue: Bool
+    /// The gifts and sales in a deposit.
+    package var contents: [MoneyReference] = []
+
+    package var method: OfflinePayment.Method? { payment?.method }
 
     package init(
         _ id: MoneyReference,
@@ -72,14 +81,21 @@ package struct MoneyItem: Sendable {
         names: [String?] = [],
         reference: String? = nil,
         codes: [Code] = [],
-        movements: [OfflinePayment.Movement] = []
+        payment: OfflinePayment? = nil
     ) {
-        (self.id, self.money, self.date, self.movements) = (id, money, date, movements)
+        (self.id, self.money, self.date, self.payment, isDue) = (id, money, date, payment, id.kind.isDue)
         (self.names, self.reference, self.codes) = (names.compactMap(\.self), reference, codes)
     }
 
-    init(_ gift: ReceivedGift) {
+    package init(_ gift: ReceivedGift) {
         let id = MoneyReference(gift.offline == nil ? .onlineGift : .offlineGift, gift.id)
-        self.init(id, gift.money, on: gift.date, names: [gift.donor?.name], reference: gift.reference)
+        self.init(
+            id,
+            gift.money,
+            on: gift.date,
+            names: [gift.donor?.name],
+            reference: gift.reference,
+            payment: gift.offline?.payment
+        )
     }
 }

@@ -1,3 +1,5 @@
+internal import DomainCore
+
 /// Recorded money that has a line's amount, and about its day.
 struct MoneyMatch {
     /// What else they have in common, the strongest first.
@@ -24,6 +26,19 @@ struct MoneyMatch {
     var isSettled: Bool { basis <= .alias }
     /// Whether it is strong enough to be preselected.
     var isLikely: Bool { basis <= .total }
+
+    /// A card gift reaches the bank in a payout, and a cheque under its number. A line that only has the payer's name is
+    /// more likely another payment.
+    ///
+    /// - Parameter payment: Nil for an online gift.
+    func onStatement(_ line: LineFacts, _ payment: OfflinePayment?) -> MoneyMatch? {
+        guard let payment else { return nil }
+        guard payment.method.account == .hand, !isSettled else { return self }
+        if let bounce = payment.bouncedOn, bounce < line.entry.date { return nil }
+        let label = MoneyLabel(MoneyItem(id, payment.money, on: payment.date, payment: payment))
+        if line.payer == nil || LineWords(line).hasReference(of: label) { return self }
+        return MoneyMatch(id: id, basis: .amount, distance: distance, row: row)
+    }
 }
 
 /// An invoice or a promise that a line may pay.

@@ -23,6 +23,7 @@ final class MoneyMatcher {
     private let upload: GiftImport
     private let context: DonorContext
     private let hasDecisions: Bool
+    private let isStatement: Bool
     private let payers: Payers
     private var loaded: MoneyCatalog?
     private var scanBudget: Int
@@ -31,6 +32,7 @@ final class MoneyMatcher {
 
     init(_ upload: GiftImport, hasDecisions: Bool, payers: Payers = .own, _ context: DonorContext) {
         (self.upload, self.hasDecisions, self.context) = (upload, hasDecisions, context)
+        isStatement = upload.isStatement
         self.payers = upload.isStatement ? payers : .own
         scanBudget = upload.isStatement ? Self.maxScannedGifts.statement : Self.maxScannedGifts.other
     }
@@ -52,7 +54,10 @@ final class MoneyMatcher {
         let donors = try await finder.donors(of: lines)
         let gifts = try await finder.gifts(of: donors, near: lines.map(\.day))
         var all = zip(lines, donors).map { line, donors in
-            let own = donors.flatMap { gifts[$0.id] ?? [] }.compactMap { match(line, $0) }
+            let own = donors.flatMap { gifts[$0.id] ?? [] }.compactMap { gift in
+                let match = match(line, gift)
+                return isStatement ? match?.onStatement(line, gift.offline?.payment) : match
+            }
             let recorded = own + catalog.recorded(like: line, from: donors, payers: payers)
             return LineMatches(recorded: recorded, due: catalog.due(like: line, from: donors), donors: donors)
         }
@@ -99,7 +104,6 @@ final class MoneyMatcher {
         let byAmount = Dictionary(grouping: gifts, by: \.money.amount)
             .mapValues { Dictionary(grouping: $0, by: \.date.daysSince1970) }
         var unrelated = [[MoneyMatch]](repeating: [], count: lines.count)
-        let isStatement = upload.isStatement
         for (index, line) in lines.enumerated() {
             guard let byDay = byAmount[line.entry.amount] else { continue }
             let days = (0...Self.maxDays).flatMap { $0 == 0 ? [line.day] : [line.day - $0, line.day + $0] }
@@ -114,7 +118,8 @@ final class MoneyMatcher {
                 if isOwn, gift.payment.bouncedOn != nil { match.basis = .total }
                 let mayBeRenamed = isUnknownPayer && gift.method == .transfer && gift.importID == nil
                 if isOwn || match.isSettled || (isNameless || owner == nil || mayBeRenamed) && !gift.isVoid {
-                    all[index].recorded.append(match)
+                    let possible = isStatement ? match.onStatement(line, gift.payment) : match
+                    if let possible { all[index].recorded.append(possible) } else { unrelated[index].append(match) }
                 } else {
                     unrelated[index].append(match)
                 }
@@ -170,7 +175,7 @@ final class MoneyMatcher {
         var seen: Set<MoneyReference> = []
         let ids = all.flatMap(\.recorded).map(\.id).filter { seen.insert($0).inserted }
         let claims = Dictionary(uniqueKeysWithValues: zip(ids, try await snapshot.claims(of: ids, organization)))
-        let (layout, isStatement) = (upload.layout?.fingerprint, upload.isStatement)
+        let layout = upload.layout?.fingerprint
         for (index, line) in lines.enumerated() {
             all[index].recorded = all[index].recorded.compactMap { match in
                 guard match.basis != .id, let claim = claims[match.id]?.first(where: { $0.layout == layout }) else {

@@ -1,0 +1,215 @@
+internal import DomainCalendar
+package import DomainCore
+internal import DomainDonations
+package import DomainDonors
+internal import DomainLedger
+internal import DomainPayments
+internal import DomainTickets
+package import KVStore
+
+extension CharitiesCapability: BankAccountKeeper {
+    package static func bankMoney(
+        matching query: MoneyQuery,
+        through end: CalendarDate,
+        in snapshot: Snapshot
+    ) async throws -> [MoneyItem] {
+        let days = query.since.daysSince1970...end.daysSince1970
+        var bookings: [UInt64: [BookLine]] = [:]
+        // A late entry is booked after its own day.
+        try await OfflineLines(of: query.organization, events: [], in: snapshot).scan(
+            days.lowerBound...Int(Int32.max),
+            []
+        ) {
+            if days.contains($0.line.date.daysSince1970) { bookings[$0.position[2], default: []].append($0.line) }
+        }
+        let zone = try await snapshot.bookZone(of: query.organization)
+        var items = try await gifts(on: days, orIn: bookings, query, snapshot)
+        items += gatewayPayouts(in: bookings)
+        items += try await platformPayouts(query, zone, snapshot)
+        items += try await snapshot.giftAidClaims(of: query.organization).filter { !$0.isWithdrawn }.map { claim in
+            let money = Money(claim.paid ?? claim.due, GiftAidChoice.currency)
+            let date = claim.paidOn ?? zone.date(at: claim.createdAt)
+            var item = MoneyItem(MoneyReference(.claim, claim.id.rawValue), money, on: date, names: ["HMRC"])
+            item.isDue = claim.paidOn == nil
+            return item
+        }
+        return try await items
+            + snapshot.ordersWithLinks(at: query.events, examining: MoneyQuery.limit).map {
+                let id = MoneyReference(.invoice, $0.id.rawValue, event: $0.event, holder: $0.holder)
+                return MoneyItem(id, $0.price, on: $0.made.utcDay, names: [$0.company, $0.statedName])
+            }
+    }
+
+    /// - Parameter bookings: They lead to the older gifts that were refunded, or bounced, on these days.
+    private static func gifts(
+        on days: ClosedRange<Int>,
+        orIn bookings: [UInt64: [BookLine]],
+        _ query: MoneyQuery,
+        _ snapshot: Snapshot
+    ) async throws -> [MoneyItem] {
+        let organization = query.organization
+        let ids = bookings.filter { $0.value.contains { $0.kind == .gift || $0.kind == .refund } }.keys.sorted()
+        let booked: [OfflineGift?] = try await snapshot.optionalRecords(
+            at: ids.map { OfflineGift.key(OfflineGiftID($0), of: organization) }
+        )
+        var gifts = booked.compactMap(\.self).filter { !days.contains($0.date.daysSince1970) }
+        try await snapshot.forEachOfflineGift(to: query.events, of: organization, days: days) { page in
+            // The books never had the cheques of their history in hand.
+            gifts += page.filter { $0.method == .transfer || $0.method.account == .hand && !$0.isHistory }
+        }
+        return try await GiftReader(of: organization, in: snapshot, details: .donor).gifts(of: gifts).map {
+            MoneyItem($0)
+        }
+    }
+
+    /// Includes the payouts to helpers, and their repayments.
+    private static func gatewayPayouts(in bookings: [UInt64: [BookLine]]) -> [MoneyItem] {
+        bookings.sorted { $0.key < $1.key }.compactMap { id, lines in
+            // A payout without the gateway's id only corrects the books.
+            let moved = lines.filter {
+                $0.kind == .payout && $0.gatewayID != nil || $0.kind == .helperPayout || $0.kind == .repayment
+            }
+            guard let first = moved.first else { return nil }
+            return MoneyItem(
+                MoneyReference(.payout, id),
+                Money(moved.reduce(0) { $0 - $1.money.amount }, first.money.currency),
+                on: first.date,
+                names: [first.kind == .payout ? "Stripe" : nil],
+                reference: first.reference ?? first.gatewayID
+            )
+        }
+    }
+
+    /// One that has a booking has been replaced by the gateway's payouts.
+    private static func platformPayouts(
+        _ query: MoneyQuery,
+        _ zone: NamedTimeZone,
+        _ snapshot: Snapshot
+    ) async throws -> [MoneyItem] {
+        let paid = try await ListCursor { try await snapshot.payouts(of: query.events, $0) }
+            .collect(limit: MoneyQuery.limit) { $0.status == .paid }.items
+        let bookings = try await snapshot.entries(
+            at: paid.map { BookKeys.booking($0.transfers[0].rawValue, of: query.organization) }
+        )
+        let own = zip(paid, bookings).filter { $1 == nil }.map(\.0)
+        return zip(own, try await snapshot.transfers(own.map { $0.transfers[0] })).map { payout, transfer in
+            let (id, date) = (MoneyReference(.payout, payout.id.rawValue), zone.date(at: transfer.version.instant))
+            return MoneyItem(id, payout.money, on: date, reference: payout.bankReference)
+        }
+    }
+
+    // MARK: Booking
+
+    package static func deposit(
+        _ items: [MoneyReference],
+        _ clerk: BankClerk,
+        in txn: Transaction
+    ) async throws -> MoneyReference {
+        let id = try await clerk.services.ids.mint(DepositID.self)
+        let draft = Deposit.Draft(date: clerk.date, reference: nil, gifts: items.map { OfflineGiftID($0.id) })
+        _ = try await Books(of: clerk.organization, for: clerk.user, clerk.services).record(
+            draft,
+            as: id,
+            offlineGifts: clerk.gifts,
+            in: txn
+        )
+        return MoneyReference(.deposit, id.rawValue)
+    }
+
+    package static func book(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws {
+        guard let id = part.target?.id else { return }
+        let organization = clerk.organization
+        let repeated = PaymentChange.conflict("This has been recorded meanwhile. Choose again.")
+        if part.action == .pay {
+            guard try await txn.giftAidSchedule(GiftAidClaimID(id), of: organization).claim.paidOn == nil else {
+                throw repeated
+            }
+            _ = try await GiftAid(of: organization, for: clerk.user, clerk.services)
+                .setPaid(GiftAidClaimID(id), on: clerk.date, amount: part.amount, in: txn)
+            return
+        }
+        let change: PaymentChange =
+            part.action == .bounce ? .bounce(on: clerk.date) : .refund(.init(-part.amount, on: clerk.date))
+        let effect = try await clerk.payments.apply(
+            change,
+            to: .init(OfflineGiftID(id), of: organization),
+            by: clerk.user,
+            in: txn
+        )
+        if effect.before.payment.isVoid { throw repeated }
+    }
+
+    package static func reverse(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws -> Bool {
+        guard let id = part.target?.id else { return true }
+        do {
+            switch part.action {
+            case .deposit: return try await cancel(DepositID(id), of: part.amount, clerk, in: txn)
+            case .pay: return try await removePayment(of: GiftAidClaimID(id), part.amount, clerk, in: txn)
+            default:
+                return try await removeReturn(
+                    part,
+                    of: RecordedPayment(id, of: clerk.organization, in: txn),
+                    clerk,
+                    in: txn
+                )
+            }
+        } catch let error as DomainError where error.kind == .absent {
+            return true
+        }
+    }
+
+    private static func cancel(
+        _ id: DepositID,
+        of amount: Int64,
+        _ clerk: BankClerk,
+        in txn: Transaction
+    ) async throws -> Bool {
+        let key = BookKeys.deposit(id, of: clerk.organization)
+        guard let old = try await txn.record(Deposit.self, at: key)?.record, !old.isCancelled else { return true }
+        guard old.date == clerk.date, old.total.amount == amount, old.items.allSatisfy({ $0.returnedOn == nil }) else {
+            return false
+        }
+        var deposit = old
+        deposit.isCancelled = true
+        try await Bookkeeper(of: clerk.organization, in: txn).save(deposit, replacing: old)
+        return true
+    }
+
+    private static func removePayment(
+        of id: GiftAidClaimID,
+        _ amount: Int64,
+        _ clerk: BankClerk,
+        in txn: Transaction
+    ) async throws -> Bool {
+        let old = try await txn.giftAidSchedule(id, of: clerk.organization)
+        guard old.claim.paidOn == clerk.date, old.claim.paid == amount else { return old.claim.paidOn == nil }
+        var new = old
+        (new.claim.paidOn, new.claim.paid) = (nil, nil)
+        try await txn.save(new, replacing: old)
+        try await txn.book(new)
+        return true
+    }
+
+    private static func removeReturn(
+        _ part: LinePart,
+        of old: RecordedPayment,
+        _ clerk: BankClerk,
+        in txn: Transaction
+    ) async throws -> Bool {
+        var payment = old.payment
+        if part.action == .bounce {
+            guard payment.bouncedOn == clerk.date else { return payment.bouncedOn == nil }
+            payment.status = .received
+        } else {
+            guard let index = payment.refunds.lastIndex(where: { $0.date == clerk.date && $0.amount == -part.amount })
+            else { return payment.refunds.isEmpty }
+            payment.refunds.remove(at: index)
+        }
+        try await clerk.payments.save(payment, .init(), replacing: old, by: clerk.user, in: txn)
+        return true
+    }
+}
+
+extension BankClerk {
+    fileprivate var payments: OfflinePayments { OfflinePayments(services: services, gifts: gifts, orders: orders) }
+}

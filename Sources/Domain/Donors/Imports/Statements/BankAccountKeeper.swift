@@ -1,0 +1,46 @@
+package import DomainCore
+package import DomainTickets
+package import KVStore
+
+/// The capability that keeps the account `bank`, and records the deposits, bounces, refunds and Gift Aid of lines.
+package protocol BankAccountKeeper: MoneyProvider {
+    /// Returns what a bank's lines may be, beyond ``MoneyProvider/money(matching:in:)``.
+    static func bankMoney(
+        matching query: MoneyQuery,
+        through end: CalendarDate,
+        in snapshot: Snapshot
+    ) async throws -> [MoneyItem]
+
+    static func deposit(
+        _ items: [MoneyReference],
+        _ clerk: BankClerk,
+        in txn: Transaction
+    ) async throws -> MoneyReference
+
+    static func book(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws
+
+    /// Checks no permission, because an undo must finish. Returns false if the record has changed since, and stays.
+    static func reverse(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws -> Bool
+}
+
+/// The user, day and services with which one line is booked.
+package struct BankClerk: Sendable {
+    package let organization: OrganizationID
+    package let user: UserID
+    package let date: CalendarDate
+    private let context: DonorContext
+
+    package var services: Services { context.services }
+    package var gifts: OfflineGifts { OfflineGifts(context: context) }
+    package var orders: StaffOrders { context.orders }
+
+    init(_ line: LineDecision, by user: UserID, _ context: DonorContext) {
+        (organization, self.user, date, self.context) = (line.organization, user, line.date, context)
+    }
+}
+
+extension DonorContext {
+    var bankKeeper: (any BankAccountKeeper.Type)? {
+        bookObservers.compactMap { $0 as? any BankAccountKeeper.Type }.first
+    }
+}

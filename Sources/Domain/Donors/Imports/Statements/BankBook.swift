@@ -1,0 +1,164 @@
+internal import DomainCalendar
+package import DomainCore
+internal import DomainEvents
+internal import KVStore
+
+/// A movement of the account `bank` that the books have, or that a line can record.
+package struct BankEntry: Sendable {
+    package enum Action: Sendable { case match, pay, deposit, bounce, refund }
+
+    package let action: Action
+    package let item: MoneyItem
+    package let movement: OfflinePayment.Movement.Kind
+    /// Unless it is a match, the day since which it is possible.
+    package let date: CalendarDate
+    /// Negative if the money goes out.
+    package fileprivate(set) var money: Money
+    /// Set if it is one item of a deposit, which some banks list singly.
+    fileprivate(set) var deposit: MoneyItem?
+
+    /// Changes with everything that staff have seen and that affects the booking.
+    var key: String { "\(action) \(item.id.kind.rawValue) \(item.id.id) \(date) \(money.amount)" }
+    /// Whether a line may take less than all of it.
+    var isDivisible: Bool { action == .pay || action == .refund }
+
+    fileprivate init(
+        _ action: Action,
+        _ item: MoneyItem,
+        _ movement: OfflinePayment.Movement.Kind,
+        _ amount: Int64,
+        on date: CalendarDate
+    ) {
+        (self.action, self.item, self.movement, self.date) = (action, item, movement, date)
+        money = Money(amount, item.money.currency)
+    }
+}
+
+/// The account `bank` around some days, less what lines have explained.
+///
+/// It is derived from the payments and the decisions each time, so a correction of either shows at once.
+struct BankBook {
+    /// Bounds the reading: a record is offered to the lines within this many days.
+    static let maxDays = 183
+
+    /// Everything that a line may be.
+    private(set) var entries: [BankEntry] = []
+    private(set) var explained: [BankEntry] = []
+    /// For each decided line, the amount for which the books have movements.
+    private(set) var covered: [LineID: Int64] = [:]
+    private var claims: [MoneyReference: [LineDecision]] = [:]
+
+    var unexplained: [BankEntry] { entries.filter { $0.action == .match && $0.deposit == nil } }
+
+    init(
+        of organization: OrganizationID,
+        near days: [CalendarDate],
+        _ snapshot: Snapshot,
+        _ context: DonorContext
+    ) async throws {
+        guard let first = days.min(), let last = days.max() else { return }
+        let query = MoneyQuery(
+            organization: organization,
+            events: try await snapshot.eventIDs(of: organization).suffix(MoneyQuery.limit).reversed(),
+            since: CalendarDate(daysSince1970: max(0, first.daysSince1970 - Self.maxDays)),
+            includesUndeposited: false
+        )
+        let end = last.adding(days: Self.maxDays)
+        var items = try await context.bankKeeper?.bankMoney(matching: query, through: end, in: snapshot) ?? []
+        for provider in context.moneyProviders { items += try await provider.money(matching: query, in: snapshot) }
+        let ids = Set(items.map(\.id))
+        items.removeAll { $0.id.kind == .deposit && $0.date < query.since && ids.isDisjoint(with: $0.contents) }
+        try await add(items, of: organization, snapshot)
+    }
+
+    /// Compares the records of some entries with the decisions of a later snapshot.
+    init(renewing entries: [BankEntry], of organization: OrganizationID, _ snapshot: Snapshot) async throws {
+        var seen: Set<MoneyReference> = []
+        let items = (entries.map(\.item) + entries.compactMap(\.deposit)).filter { seen.insert($0.id).inserted }
+        try await add(items, of: organization, snapshot)
+    }
+
+    private mutating func add(_ items: [MoneyItem], of organization: OrganizationID, _ snapshot: Snapshot) async throws
+    {
+        var seen: Set<MoneyReference> = []
+        let ids = items.filter { !$0.isDue }.flatMap(\.claimedIDs).filter { seen.insert($0).inserted }
+        claims = Dictionary(uniqueKeysWithValues: zip(ids, try await snapshot.claims(of: ids, organization)))
+        var deposits: [MoneyReference: (item: MoneyItem, unexplained: Int64)] = [:]
+        for item in items where item.payment == nil && item.money.amount != 0 {
+            let whole = BankEntry(item.isDue ? .pay : .match, item, .received, item.money.amount, on: item.date)
+            let rest = item.isDue ? [whole] : subtractLines(from: [whole])
+            entries += rest
+            for id in item.contents { deposits[id] = (item, rest.first?.money.amount ?? 0) }
+        }
+        for var item in items {
+            guard let payment = item.payment, payment.status != .removed else { continue }
+            let deposit = deposits[item.id]
+            item.depositedOn = deposit?.item.date ?? item.depositedOn
+            addMovements(of: item, payment)
+            guard let deposit, payment.inHand > 0, payment.inHand <= deposit.unexplained,
+                deposit.item.contents.count > 1, claims[item.id]?.contains(where: { $0.money.amount > 0 }) != true
+            else { continue }
+            var single = BankEntry(.match, item, .received, payment.inHand, on: deposit.item.date)
+            single.deposit = deposit.item
+            entries.append(single)
+        }
+    }
+
+    private mutating func addMovements(of item: MoneyItem, _ payment: OfflinePayment) {
+        // A file's refund has a decision that does not name its gift.
+        let imported = item.id.kind.isGift ? payment.refunds.filter { !$0.isByHand }.map(\.date) : []
+        let movements = payment.movements.filter {
+            $0.account == .bank || $0.kind == .bounced && item.depositedOn != nil
+        }
+        .filter { $0.kind != .refunded || !imported.contains($0.date) || claims[item.id]?.isEmpty != false }
+        let rest = subtractLines(from: movements.map { BankEntry(.match, item, $0.kind, $0.amount, on: $0.date) })
+        entries += rest
+        if payment.inHand > 0, item.depositedOn == nil {
+            entries.append(BankEntry(.deposit, item, .received, payment.inHand, on: payment.date))
+        }
+        if let day = item.depositedOn, payment.method == .cheque, !payment.isVoid {
+            entries.append(BankEntry(.bounce, item, .bounced, -payment.money.amount, on: day))
+        }
+        if payment.method.finalAccount == .bank, payment.net.amount > 0 {
+            entries.append(BankEntry(.refund, item, .refunded, -payment.net.amount, on: payment.date))
+        }
+    }
+
+    /// Returns what no line explains of one record's movements.
+    private mutating func subtractLines(from movements: [BankEntry]) -> [BankEntry] {
+        var rest = movements
+        for id in movements.first?.item.claimedIDs ?? [] {
+            for line in claims[id] ?? [] {
+                for amount in line.amounts(of: id) {
+                    let rank = { (entry: BankEntry) in (abs(entry.money.amount - amount), entry.distance(to: line)) }
+                    let possible = rest.indices.filter { rest[$0].money.amount.signum() == amount.signum() }
+                    guard let index = possible.min(by: { rank(rest[$0]) < rank(rest[$1]) }) else { continue }
+                    let open = rest[index].money
+                    let taken = abs(amount) < abs(open.amount) ? amount : open.amount
+                    explained.append(rest[index])
+                    covered[line.id, default: 0] += taken
+                    rest[index].money = Money(open.amount - taken, open.currency)
+                }
+            }
+        }
+        return rest.filter { $0.money.amount != 0 }
+    }
+}
+
+extension BankEntry {
+    /// In days.
+    func distance(to line: LineDecision) -> Int { abs(date.daysSince1970 - line.date.daysSince1970) }
+}
+
+extension MoneyItem {
+    /// A line may name a deposit's item, or the cheques in hand from which staff later made it.
+    fileprivate var claimedIDs: [MoneyReference] {
+        [id] + contents + contents.map { MoneyReference(.undeposited, $0.id) }
+    }
+}
+
+extension LineDecision {
+    fileprivate func amounts(of id: MoneyReference) -> [Int64] {
+        parts.isEmpty ? [money.amount] : parts.filter { $0.target == id }.map(\.amount)
+    }
+}
