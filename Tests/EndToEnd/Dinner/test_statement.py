@@ -1,26 +1,29 @@
-"""After the dinner of the organizers' guide, the treasurer imports the bank's statement and corrects a cheque."""
+"""After the dinner of the organizers' guide, the treasurer reconciles the bank's statement and corrects a cheque."""
 
 import datetime
 import pathlib
 
+import pytest
 from harness import Client, check, wait_for
 from Pages.sample import Person, moment
 from Pages.steps import PHONE
 
 STATEMENT = pathlib.Path(__file__).with_name("bank-after-dinner.csv")
+WIDTHS = (PHONE, 1280)
 CARD = {"source": {"type": "card", "token": "tok_ok"}}
 
 
-def address(name):
+def address(name, width):
     """The trial's tests share an outbox, so no other one may use this domain."""
-    return name.split()[0].lower() + "@otter.example"
+    return name.split()[0].lower() + f"@otter{width}.example"
 
 
 class GuideDinner:
     """The state that "Check the figures" in docs/organizers/dinner.md describes, made through the API."""
 
-    def __init__(self, cluster):
-        self.cluster, self.owner = cluster, Person(cluster, "tilda", "Tilda")
+    def __init__(self, cluster, width):
+        self.width = width
+        self.cluster, self.owner = cluster, Person(cluster, f"tilda{width}", "Tilda")
         self.today = datetime.datetime.now(datetime.UTC).date().isoformat()
         organization = self.owner.post("/v1/organizations", {"name": "Otter Valley Friends"})["id"]
         details = {"name": "Hospice dinner", "currency": "GBP", "startsAt": moment(1, 18)}
@@ -33,7 +36,7 @@ class GuideDinner:
         for paddle, (name, kind) in enumerate((("Sonia Bell", table), ("Colin Cox", seat), ("Dana Dunn", seat)), 101):
             self.buy_and_give(name, kind, paddle)
         self.add_guest("Hugh Dalton", table, payment="cheque", date=self.today)
-        billing = {"company": "Acme Ltd", "address": "1 Mill Lane\nExeter EX1 1AA", "email": address("Priya")}
+        billing = {"company": "Acme Ltd", "address": "1 Mill Lane\nExeter EX1 1AA", "email": address("Priya", width)}
         priya = self.add_guest("Priya Nair", gold, payment="invoice", **billing)
         first = {"amount": 100_000, "date": self.today}
         self.owner.post(f"/v1/reservations/{priya}/offline-payment", first | {"method": "transfer"})
@@ -50,7 +53,8 @@ class GuideDinner:
 
     def buy_and_give(self, name, kind, paddle):
         guest = Client(self.cluster)
-        guest.token = guest.must("POST", "/v1/guests", {"name": name, "email": address(name)})["accessToken"]
+        email = address(name, self.width)
+        guest.token = guest.must("POST", "/v1/guests", {"name": name, "email": email})["accessToken"]
         order = {"eventId": self.id, "items": [{"ticketTypeId": kind, "quantity": 1}]}
         party = guest.must("POST", "/v1/reservations", order, key="hold")["id"]
         path = f"/v1/reservations/{party}"
@@ -65,13 +69,12 @@ class GuideDinner:
         return [(item["id"], item["amount"], item["void"]) for path in paths for item in self.owner.get(path)["items"]]
 
 
-def upload(dinner, tilda):
-    content = STATEMENT.read_text().replace("2027-01-01", dinner.today).encode()
-    tilda.go(f"{dinner.home}/imports")
-    tilda.unfold(tilda.page.locator(".add:not([open]) > summary"))
-    tilda.page.set_input_files("#file", {"name": STATEMENT.name, "mimeType": "text/csv", "buffer": content})
-    tilda.press("Show the preview")
-    tilda.sees("Check the import")
+def upload(visitor, home, text):
+    visitor.go(f"{home}/bank")
+    visitor.unfold(visitor.page.locator(".add:not([open]) > summary"))
+    visitor.page.set_input_files("#file", {"name": "statement.csv", "mimeType": "text/csv", "buffer": text.encode()})
+    visitor.press("Upload")
+    visitor.sees("We have read the statement")
 
 
 def check_figures(dinner, tilda):
@@ -109,25 +112,24 @@ def correct_a_deposited_cheque(scene, dinner, tilda):
     check_books(dinner, tilda, bank="£6,750")
 
 
-def test_a_bank_statement_pays_the_invoice_and_the_promise_once(scene, cluster):
-    dinner = GuideDinner(cluster)
-    with scene.visitor(dinner.owner, width=PHONE) as tilda:
+@pytest.mark.parametrize("width", WIDTHS)
+def test_a_bank_statement_pays_the_invoice_and_the_promise_once(scene, cluster, width):
+    dinner = GuideDinner(cluster, width)
+    statement = STATEMENT.read_text().replace("2027-01-01", dinner.today)
+    with scene.visitor(dinner.owner, width=width) as tilda:
         tilda.go(f"/organize/{dinner.id}")
         tilda.sees("Tickets £2,760", "Unpaid orders £1,500", "Raised £4,000", "Promised £4,000")
-        upload(dinner, tilda)
-        tilda.sees("INV-000001", "Paddle 113")
-        scene.inspect(tilda, "statement-preview")
-        tilda.press("Confirm and import")
-        tilda.sees("The import is done")
-        scene.inspect(tilda, "statement-done")
+        upload(tilda, dinner.home, statement)
+        tilda.sees("INV-000001", "Paddle 113", "In the books already £1,000.00", "that was due £5,500.00")
+        scene.inspect(tilda, f"statement-table-{width}")
+        tilda.press("Confirm these decisions")
+        tilda.sees("Confirmed: 3 lines")
+        scene.inspect(tilda, f"statement-done-{width}")
         check_figures(dinner, tilda)
 
         before = dinner.records()
-        upload(dinner, tilda)
-        tilda.sees("This file adds no gift.")
-        check(tilda.page.locator("main input[type=radio]:visible").count() == 0, "the same file asks nothing")
-        tilda.activate(tilda.page.locator("main form:has([name=step][value=confirm]) button"))
-        tilda.sees("The import is done")
+        upload(tilda, dinner.home, statement)
+        tilda.sees("No line waits for a decision")
         check(dinner.records() == before, "the same file changes nothing")
         check_figures(dinner, tilda)
 

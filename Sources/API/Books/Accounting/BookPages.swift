@@ -75,6 +75,7 @@ struct BookPages: PageGroup {
         let nextDay: String
         let lastClosed: String?
         let isRunning: Bool
+        let remainders: BankRemaindersView
     }
 
     @Sendable private func showClosing(_ call: PageCall) async throws -> PageReply {
@@ -82,12 +83,19 @@ struct BookPages: PageGroup {
         let lastClosed = try await ListCursor(visit.books.closedMonths).collect(limit: 1).items.first?.lastDay
         let typed = call.prefilledForm(["month"]).text("month").flatMap { TypedMonth($0) }
         let lastDay = (typed?.firstDay ?? visit.today.adding(-1, .month)).lastOfMonth
+        let firstDay = min(lastClosed?.adding(days: 1) ?? CalendarDate(daysSince1970: 0), lastDay.start(of: .month))
+        let remainders = try await platform.giftImports.remainders(
+            of: call.id("organization"),
+            days: firstDay...lastDay,
+            for: call.user()
+        )
         let view = ClosingView(
             month: String(lastDay.description.prefix(7)),
             monthName: lastDay.bookMonth,
             nextDay: lastDay.adding(days: 1).bookDay,
             lastClosed: lastClosed?.bookMonth,
-            isRunning: visit.today <= lastDay
+            isRunning: visit.today <= lastDay,
+            remainders: BankRemaindersView(remainders)
         )
         return .page("books-close", view, title: "Close " + view.monthName)
     }

@@ -9,33 +9,60 @@ struct DecidedLineView: Sendable {
     let what: String
     let state: String
     let mayBeDuplicate: Bool
+    let isOpen: Bool
+    let canReopen: Bool
+    let needsFile: Bool
     /// Each value is a decision, followed by the kind and the id of its target if it needs one.
     let options: [SelectOption]
 
-    init(_ decided: DecidedLine) {
+    /// - Parameter isInTable: Whether the line is a statement's, which only the page Bank decides.
+    init(_ decided: DecidedLine, isInTable: Bool) {
         let (decision, money) = (decided.decision, decided.decision.money)
         (upload, line) = (decided.appearance.upload.description, "\(decided.appearance.line)")
         let amount = (money.amount < 0 ? "−" : "") + MoneyText.short(Money(abs(money.amount), money.currency))
         what = "\(amount) on \(DonorsText.day(decision.date))"
         let isGone =
-            decided.subject == nil && decision.kind != .ignored && decision.kind.isFinal
+            decided.subject == nil && decision.parts.isEmpty && decision.kind != .ignored && decision.kind.isFinal
             && decision.target?.kind != .undeposited
         let details = [
-            decided.subject?.names.first, decided.subject?.reference, isGone ? "since bounced or removed" : nil,
+            decision.text?.description, decided.subject?.names.first, decided.subject?.reference,
+            isGone ? "since bounced or removed" : nil,
         ].compactMap(\.self)
-        state = ([Self.text(of: decision)] + details).joined(separator: " · ")
+        state = ((decision.parts.isEmpty ? [Self.text(of: decision)] : decision.parts.map(Self.text)) + details).joined(
+            separator: " · "
+        )
         mayBeDuplicate = decided.mayBeDuplicate
-        options = decision.kind.isFinal && money.amount > 0 ? Self.options(of: decided) : []
+        isOpen = decision.kind == .open
+        canReopen = isInTable && !isOpen && decision.kind.isFinal
+        // Only the file has the donor of a row that was left out.
+        let canChange = !isInTable && !isOpen && decision.kind.isFinal && decision.kind != .ignored && money.amount > 0
+        options = canChange ? Self.options(of: decided) : []
+        needsFile = !isOpen && !canReopen && !canChange
     }
 
     private static func text(of decision: LineDecision) -> String {
         switch decision.kind {
+        case .open: "Not decided"
         case .gift: "Booked as a gift"
         case .payment: decision.target?.kind == .promise ? "Paid a promise" : "Paid an invoice"
         case .recorded: "Already recorded as \(decision.target?.kind.noun ?? "a gift")"
         case .ignored: "Left out"
         case .refund: "Deducted as a refund"
         case .unchanged: "Left its gift unchanged"
+        }
+    }
+
+    private static func text(of part: LinePart) -> String {
+        switch part.action {
+        case .match: "Already recorded as \(part.target?.kind.noun ?? "a gift")"
+        case .pay:
+            "Paid "
+                + (part.target?.kind == .sale ? "an invoice" : part.target?.kind == .claim ? "a claim" : "a promise")
+        case .deposit: "Booked as a deposit"
+        case .bounce: "Booked as a bounce"
+        case .refund: "Booked as a refund"
+        case .gift: "Booked as a gift"
+        case .ignore: "Left out"
         }
     }
 
@@ -75,6 +102,8 @@ extension MoneyReference.Kind {
         case .undeposited: "cheques and cash whose deposit you have yet to record"
         case .invoice: "an invoice"
         case .promise: "a promise"
+        case .payout: "a payout"
+        case .claim: "a Gift Aid claim"
         }
     }
 }

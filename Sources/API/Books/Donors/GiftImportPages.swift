@@ -2,7 +2,6 @@ internal import APIFrame
 internal import APIGiving
 internal import APIKit
 internal import APIPlatform
-internal import APISpreadsheets
 internal import HTTPTypes
 internal import Hummingbird
 internal import KVStore
@@ -10,8 +9,6 @@ internal import KVStore
 /// Uploads a file of gifts, shows its preview and progress, and undoes it.
 struct GiftImportPages: PageGroup {
     private static let path = "/organizations/{organization}/imports"
-    /// A form's file is held in memory. The API takes larger ones, as a stream.
-    private static let fileBytesLimit = 100 << 20
 
     private let platform: Platform
     private let imports: GiftImports
@@ -24,9 +21,7 @@ struct GiftImportPages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, for: .users, show: showAll, send: upload).acceptingUpload(
-                bytesLimit: Self.fileBytesLimit / 2
-            ),
+            PageRoute(Self.path, for: .users, show: showAll, send: upload).acceptingImport,
             PageRoute(Self.path + "/{import}", for: .users, show: show, send: change),
         ]
     }
@@ -34,18 +29,9 @@ struct GiftImportPages: PageGroup {
     // MARK: Uploading
 
     private struct ListView {
-        struct Row {
-            let link: String
-            let cause: String
-            let created: Moment
-            let state: String
-            let size: String
-        }
-
         let causes: [SelectOption]
         let isUploading: Bool
-        let imports: [Row]
-        let duplicates: [DecidedLineView]
+        let imports: [ImportSummary]
         let more: String?
     }
 
@@ -53,22 +39,12 @@ struct GiftImportPages: PageGroup {
         let visit = try await DonorsVisit(call, platform)
         let form = call.prefilledForm(["event"])
         let page = try await imports.list(of: visit.organization, call.page(limit: 20), for: visit.user)
-        let rows = page.items.map(\.record).map { upload in
-            ListView.Row(
-                link: "\(visit.root)/imports/\(upload.id)",
-                cause: visit.names(of: upload.causes),
-                created: Moment(upload.createdAt, now: platform.services.now),
-                state: upload.status == .preview ? "Not confirmed" : CountText.capital(upload.status.name),
-                size: DonorsText.count(upload.status == .preview ? upload.preview.rows : upload.booked, "gift")
-            )
-        }
+        let rows = page.items.map { ImportSummary($0.record, visit, now: platform.services.now) }
         let causes = visit.causeOptions(chosen: form.text("event"))
-        let duplicates = try await imports.likelyDuplicates(of: visit.organization, for: visit.user)
         let view = ListView(
             causes: causes,
             isUploading: rows.isEmpty || form.text("event") != nil || !call.request.isRead,
             imports: rows,
-            duplicates: duplicates.map { DecidedLineView($0) },
             more: call.next(page)
         )
         return .page("gift-imports", view, title: "Import earlier gifts", form: form)
@@ -76,61 +52,36 @@ struct GiftImportPages: PageGroup {
 
     @Sendable private func upload(_ call: PageCall) async throws -> PageReply {
         let visit = try await DonorsVisit(call, platform)
-        let event = try call.read { form in
-            if call.uploads.isEmpty { form.refuse("file", "File", "Please choose a file.") }
-            return visit.cause(&form)
-        }
-        let key = try call.formKey(for: .uploadImport.with(visit.organization))
-        let response = try await call.runIdempotent {
-            var rest = call.uploads.first?.content ?? []
-            var source = ImportSource(sheet: call.form.text("sheet"))
-            return try await imports.upload(
-                to: event?.id,
-                of: visit.organization,
-                by: visit.user,
-                once: RequestKey(
-                    caller: key.caller,
-                    route: key.route,
-                    key: "\(key.key).\(rest.count)",
-                    fingerprint: []
-                ),
-                reading: {
-                    try await source.next {
-                        defer { rest = rest.dropFirst(64 << 10) }
-                        return rest.isEmpty ? nil : Array(rest.prefix(64 << 10))
-                    }
-                },
-                answer: GiftImportSchemas.created
-            )
-        }
-        return .redirect("\(visit.root)/imports/\(try response.made(GiftImportID.self))")
+        return .redirect("\(visit.root)/imports/\(try await call.uploadImport(visit, reconciles: false, imports))")
     }
 
     // MARK: One import
 
-    private func find(_ call: PageCall) async throws -> Stored<GiftImport> {
-        let found = try await imports.giftImport(call.id("import"), for: call.user())
-        guard found.record.organization == (try call.id("organization")) else { throw DomainError.notFound }
-        return found
-    }
-
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
-        let found = try await find(call)
-        var view = GiftImportView(found, try await DonorsVisit(call, platform), call.form)
-        guard found.record.status != .preview else {
-            let page = try await imports.lines(of: found.record.id, .all, call.page(limit: 50), for: call.user())
-            view.lines = page.items.map { .init($0, of: found.record) }
-            view.tickableLines = view.lines.filter(\.canTick).map(\.line).joined(separator: " ")
-            view.answered = view.lines.filter(\.isAnswered)
-            view.askedLines = view.answered.map(\.line).joined(separator: " ")
-            if var plan = view.plan {
-                try await complete(&plan, of: found.record, for: call.user())
-                view.plan = plan
-            }
-            (view.moreLines, view.cursor) = (call.next(page), try Self.cursor(call))
-            return .page("gift-import-preview", view, title: "Check the import")
+        let (found, visit) = (try await call.giftImport(imports), try await DonorsVisit(call, platform))
+        let upload = found.record
+        var view = GiftImportView(found, visit, call.form)
+        guard upload.status == .preview else {
+            return .page("gift-import", view, title: view.headline, refreshSeconds: upload.isBusy ? 2 : nil)
         }
-        return .page("gift-import", view, title: view.headline, refreshSeconds: found.record.isBusy ? 2 : nil)
+        if upload.isStatement { return .redirect(view.statementLink) }
+
+        let page = try await imports.lines(of: upload.id, .all, call.page(limit: 50), for: visit.user)
+        view.lines = page.items.map { .init($0, of: upload) }
+        view.tickableLines = view.lines.filter(\.canTick).map(\.line).joined(separator: " ")
+        view.answered = view.lines.filter(\.isAnswered)
+        if var plan = view.plan {
+            try await complete(&plan, of: upload, for: visit.user)
+            view.plan = plan
+        }
+        view.askedLines = (view.answered + (view.plan?.openLines ?? [])).map(\.line).joined(separator: " ")
+        view.action = call.rowAction
+        view.nextCursor = page.next.map { Lists.cursor(to: $0, of: call.request) }
+        view.isUpdated = call.query["updated"] != nil
+        var form = call.prefilledForm(["certifiedElsewhere"])
+        let certified = upload.layout?.rules?.certifiedElsewhere.map { $0 ? "yes" : "no" }
+        form.suggest(certified ?? "unknown", for: "certifiedElsewhere")
+        return .page("gift-import-preview", view, title: "Check the import", form: form)
     }
 
     private func complete(_ plan: inout GiftImportView.Plan, of upload: GiftImport, for user: UserID) async throws {
@@ -145,120 +96,50 @@ struct GiftImportPages: PageGroup {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let (upload, user) = (try await find(call).record, try call.user())
-        let list = "/organizations/\(upload.organization)/imports"
-        let step = call.form.isTicked("finish") ? "finish" : call.form.text("step")
-        let correction = try call.read { Self.correction(&$0, of: upload) }
-        let rows = try Self.cursor(call).map { "?cursor=\($0)" } ?? ""
-        let version = Timestamp(call.form.text("version").flatMap { UInt64($0) } ?? 0)
+        let (found, user) = (try await call.giftImport(imports), try call.user())
+        let (id, list) = (found.record.id, "/organizations/\(found.record.organization)/imports")
         return try await call.confirming("We are changing the import") {
-            try await call.repeating {
-                switch step {
-                case "confirm" where correction.isBank == nil:
-                    try await confirm(upload.id, seen: version, correction, by: user)
-                case "confirm", "finish": try await finish(upload.id, seen: version, correction, by: user)
-                case "undo": _ = try await imports.undo(upload.id, by: user, once: nil, answer: GiftImportSchemas.begun)
-                case "discard": try await imports.discard(upload.id, by: user)
-                default: _ = try await imports.correct(upload.id, correction, by: user)
+            switch call.form.text("step") {
+            case "undo":
+                try await call.repeating {
+                    _ = try await imports.undo(id, by: user, once: nil, answer: GiftImportSchemas.begun)
                 }
+            case "discard":
+                try await call.repeating { try await imports.discard(id, by: user) }
+                return .redirect(list)
+            default:
+                if try await submitPreview(found, call) { break }
+                let rows = call.form.text("next").map { "&cursor=\(URLText.encoded($0))#rows" } ?? call.cursorParameter
+                return .redirect("\(list)/\(id)?updated=yes&\(call.form.query(["certifiedElsewhere"]))\(rows)")
             }
-            return .redirect(step == "discard" ? list : "\(list)/\(upload.id)\(rows)")
+            return .redirect("\(list)/\(id)")
         }
     }
 
-    private func confirm(
-        _ id: GiftImportID,
-        seen: Timestamp,
-        _ correction: GiftImports.Correction,
-        by user: UserID
-    ) async throws {
-        _ = try await imports.confirm(
-            id,
-            seen: seen,
-            certifiedElsewhere: correction.certifiedElsewhere,
-            by: user,
-            once: nil,
-            answer: GiftImportSchemas.begun
-        )
-    }
-
-    /// Applies the answers, and confirms the import unless they leave or raise a question.
-    private func finish(
-        _ id: GiftImportID,
-        seen: Timestamp,
-        _ correction: GiftImports.Correction,
-        by user: UserID
-    ) async throws {
-        let shown = try await imports.giftImport(id, for: user)
-        guard shown.record.status == .preview else { return }
-        guard shown.version == seen else { throw DomainError.stale }
-        let answered = try await imports.correct(id, correction, by: user)
-        guard answered.record.preview.questions.isEmpty, answered.record.preview.forecast?.open.isEmpty == true else {
-            return
+    /// Saves the preview's form, and confirms the import if staff ask for that and have seen its sum.
+    ///
+    /// - Returns: Whether the import is confirmed.
+    private func submitPreview(_ shown: Stored<GiftImport>, _ call: PageCall) async throws -> Bool {
+        guard shown.record.status == .preview else { return true }
+        let (id, user, form) = (shown.record.id, try call.user(), call.form)
+        let isConfirming = form.text("step") == "confirm" && !form.isTicked("update") && !form.isTicked("next")
+        if isConfirming, form.text("version") != "\(shown.version.rawValue)" { throw DomainError.stale }
+        let input = try call.read { GiftImportForm(&$0, of: shown.record) }
+        var current = shown
+        if input.hasChanges {
+            try await call.repeating { current = try await imports.correct(id, input.correction, by: user) }
         }
-        try await confirm(id, seen: answered.version, correction, by: user)
-    }
-
-    /// The cursor of the rows that are shown.
-    private static func cursor(_ call: PageCall) throws -> String? {
-        try call.page(limit: 1).after.map { Lists.cursor(to: $0, of: call.request) }
-    }
-
-    private static func addAnswers(
-        _ form: inout Form,
-        of upload: GiftImport,
-        to correction: inout GiftImports.Correction
-    ) {
-        for line in (form.text("asked") ?? "").split(separator: " ").compactMap({ UInt32($0) }) {
-            let answer = form.optional("answer-\(line)", "Line \(line)", .choice(ImportAnswer.self))
-            if let name = form.optional(
-                "donor-\(line)",
-                "Donor of line \(line)",
-                .text(1...ContactDetails.nameCharacters)
-            ) {
-                correction.donors.append((Int(line), DonorChoice(id: nil, name: name)))
-            } else if let answer {
-                correction.answers.append((Int(line), answer))
-            }
+        guard isConfirming, input.hasShown(current.record) else { return false }
+        try await call.repeating {
+            _ = try await imports.confirm(
+                id,
+                seen: current.version,
+                certifiedElsewhere: ["yes": true, "no": false][form.text("certifiedElsewhere") ?? ""],
+                by: user,
+                once: nil,
+                answer: GiftImportSchemas.begun
+            )
         }
-        let flags = ["yes": true, "no": false]
-        correction.isBank = flags[form.text("bank") ?? ""]
-        correction.certifiedElsewhere = flags[form.text("certifiedElsewhere") ?? ""]
-        correction.acceptsProposals = form.isTicked("acceptProposals")
-        for doubt in ImportDoubt.ofRows {
-            correction.otherAnswers[doubt] = form.optional("all-\(doubt.name)", "Rows", .choice(ImportAnswer.self))
-        }
-        for fund in upload.preview.forecast?.funds ?? [] {
-            if let event = form.text("fund-\(fund.id)").flatMap({ EventID($0) }) {
-                correction.funds.append((fund.id, event))
-            }
-        }
-    }
-
-    private static func correction(_ form: inout Form, of upload: GiftImport) -> GiftImports.Correction {
-        var correction = GiftImports.Correction()
-        correction.dateOrder = form.optional("dateOrder", "Dates", .choice(ImportDate.Order.self))
-        correction.decimalMark = form.optional("decimalMark", "Amounts", .choice(ImportLayout.DecimalMark.self))
-        // An unknown value that nothing depends on stays open unless it is ticked.
-        correction.values = upload.preview.values.compactMap { value in
-            let isTicked = form.isTicked("value-\(value.id)")
-            let isAnswered = isTicked || value.isIncluded != nil || value.needsAnswer
-            return isAnswered && form.isTicked("shown-\(value.id)") ? (value.id, isTicked) : nil
-        }
-        let shown = (form.text("shown") ?? "").split(separator: " ").compactMap { UInt32($0) }
-        correction.lines = shown.map { (Int($0), form.isTicked("line-\($0)")) }
-        addAnswers(&form, of: upload, to: &correction)
-        guard form.text("step") == "columns" else { return correction }
-        correction.encoding = form.optional("encoding", "Letters", .choice(LegacyEncoding.self))
-        var columns: [ImportColumn: Int] = [:]
-        for column in ImportColumn.allCases {
-            let rule = IntegerRule.integer(0...Int64(ImportLayout.maxColumns - 1))
-            columns[column] = form.optional(column.name, column.label, rule).map { Int($0) }
-        }
-        correction.columns = columns.filter { ImportColumn.basic.contains($0.key) }
-        if upload.layout?.rules != nil {
-            correction.extraColumns = columns.filter { ImportColumn.extra.contains($0.key) }
-        }
-        return correction
+        return true
     }
 }

@@ -26,7 +26,6 @@ extension GiftImportView {
         let question: String
         let answers: [SelectOption]
         let isAnswered: Bool
-        let asksDonor: Bool
         let canTick: Bool
         let isTicked: Bool
 
@@ -34,7 +33,7 @@ extension GiftImportView {
             let money = { MoneyText.short(Money($0, upload.currency)) }
             let rules = upload.layout?.rules
             line = "\(row.line)"
-            who = row.donor?.name ?? row.assignedDonor?.name ?? (row.amount == nil ? "Not read" : "No name")
+            who = row.donor?.name ?? (row.amount == nil ? "Not read" : "No name")
             detail = [
                 row.amount.map { ($0 < 0 ? "−" : "") + money(abs($0)) },
                 row.refunded > 0 ? money(row.refunded) + " refunded" : nil,
@@ -43,7 +42,6 @@ extension GiftImportView {
             ].compactMap(\.self).joined(separator: " · ")
             reason = row.outcome == .undecided ? "It depends on your answer." : row.reason
             (standing, answers, isAnswered) = (row.standingText, row.answerOptions, row.answer != nil)
-            asksDonor = row.acceptsDonor && (row.doubt == .donor || row.donor == nil)
             question =
                 switch row.doubt {
                 case .refund:
@@ -53,7 +51,6 @@ extension GiftImportView {
                     row.dueAmount > 0
                         ? "This may be money that you expect."
                         : "It quotes \(row.due?.reference ?? "an invoice"), for which nothing is due."
-                case .donor: "Whose gift is it? Your answer also applies to this payer's later lines."
                 case .secondPayment: "An earlier file had the same line, with another balance."
                 case .giftAid: "Record HMRC's payment of a claim on the claim's page, not as a gift."
                 default: standing ?? ""

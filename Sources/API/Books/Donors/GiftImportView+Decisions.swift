@@ -24,10 +24,6 @@ extension GiftImportView {
 
     /// What a file does besides booking gifts.
     struct Decisions: Sendable {
-        let isBank: Bool
-        /// Whether the confirmation asks, because nothing in the file says where the money arrived.
-        let mayBeBank: Bool
-        let sources: [SelectOption]
         let plannedPayments: String?
         let payments: String?
         let unpaid: String?
@@ -37,15 +33,6 @@ extension GiftImportView {
 
         init(_ upload: GiftImport, _ visit: DonorsVisit) {
             let count = { (number: Int, noun: String) in number == 0 ? nil : DonorsText.count(number, noun) }
-            let answer = upload.layout?.rules?.isBank
-            isBank = answer == true
-            mayBeBank = upload.keepsDecisions && answer == nil && upload.layout?.columns[.method] == nil
-            let all = [
-                SelectOption(value: "", text: "Not stated", isChosen: answer == nil),
-                SelectOption(value: "yes", text: "Our bank account", isChosen: answer == true),
-                SelectOption(value: "no", text: "Elsewhere", isChosen: answer == false),
-            ]
-            sources = upload.keepsDecisions ? all.filter { $0.isChosen || !$0.value.isEmpty } : []
             plannedPayments = count(upload.preview.forecast?.payments ?? 0, "payment")
             (payments, unpaid) = (count(upload.payments, "payment"), count(upload.unpaid, "row"))
             link = upload.hasDecisions && !upload.isBusy ? "\(visit.root)/imports/\(upload.id)/decisions" : nil

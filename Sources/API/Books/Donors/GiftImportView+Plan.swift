@@ -31,14 +31,7 @@ extension GiftImportView {
         let sizeWarning: String?
         let openTexts: [String]
         var shortcuts: [Shortcut] = []
-        let bankQuestion: String?
-        let hasQuestions: Bool
-        let mayAddGifts: Bool
-        /// Whether one button can answer all questions and confirm the import.
-        var canFinish: Bool
-        let certifications: [SelectOption]
         var openLines: [Line] = []
-        var askedLines = ""
         /// The first day of the books, if some rows are older.
         var firstDay: String?
         /// The last closed day, if rows that are no history may fall before it.
@@ -54,21 +47,10 @@ extension GiftImportView {
             // Other columns or causes change which rows are known.
             openTexts = text(.columns) == nil && fundQuestion == nil ? ImportDoubt.ofRows.compactMap(text) : []
             funds = forecast.funds.map { Self.fund($0, of: upload, visit) }
-            bankQuestion = text(.bank)
-            hasQuestions = bankQuestion != nil || !openTexts.isEmpty
-            mayAddGifts = forecast.new > forecast.payments
-            canFinish = text(.columns) == nil && fundQuestion == nil && sizeWarning == nil
-            let chosen = upload.layout?.rules?.certifiedElsewhere.map { $0 ? "yes" : "no" } ?? "unknown"
-            certifications = [
-                ("no", "No. Issue their receipts here, and include them in Gift Aid claims"),
-                ("yes", "Yes. Never certify or claim them again"), ("unknown", "I do not know, or some of them"),
-            ].map { SelectOption(value: $0, text: $1, isChosen: $0 == chosen) }
         }
 
         mutating func show(_ open: Page<ImportLine>, of upload: GiftImport) {
             openLines = open.items.map { .init($0, of: upload) }
-            askedLines = openLines.map(\.line).joined(separator: " ")
-            canFinish = canFinish && open.next == nil
             if open.next != nil, upload.keepsDecisions {
                 shortcuts = [Shortcut(name: "acceptProposals", value: "on", text: "Accept all other proposals")]
             }
@@ -125,7 +107,7 @@ extension ImportLine {
             return (parts + [gift.reference]).compactMap(\.self).joined(separator: " · ")
         }
         return switch standing {
-        case .new: doubt == nil ? assignedDonor?.name.map { "New, from \($0)." } ?? "New." : "New."
+        case .new: "New."
         case .known: isOwnCharge ? "Known: this site has made the charge." : "Known."
         case .probablyKnown where gift == nil:
             match.map { "Probably known as \($0.id.kind.noun): \($0.summary)" } ?? "Probably known as a deleted entry."
@@ -143,11 +125,10 @@ extension ImportLine {
                 switch (doubt, choice) {
                 case (_, .pay): paymentText(rest: "is a gift")
                 case (_, .overpay): paymentText(rest: "must be returned")
-                case (_, .assign): "It is a new gift from \(assignedDonor?.name ?? "a deleted donor")"
                 case (_, .ignore): "It is no gift or ticket: leave it out"
                 case (_, .separate): "It is a second payment"
                 case (.secondPayment, _): "It is the same payment"
-                case (.payment, _), (.donor, _):
+                case (.payment, _):
                     donor.map { "It is a gift under the name \($0.name)" } ?? "It is a gift without a donor"
                 case (.refund, .skip) where match != nil: "It is in the books already"
                 case (.probablyKnown, .skip):
@@ -185,8 +166,6 @@ extension ImportDoubt {
         case (.giftAid, _): "No others are Gift Aid"
         case (.payment, .book): "No others pay an invoice or promise"
         case (.payment, _): "Leave out the other payments"
-        case (.donor, .book): "Book the other payers as they are"
-        case (.donor, _): "Leave out the other payers"
         case (.secondPayment, .skip): "All others are the same payments"
         case (.secondPayment, _): "All others are second payments"
         case (_, .deduct): "All others are refunds"

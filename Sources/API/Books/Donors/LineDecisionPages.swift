@@ -22,27 +22,23 @@ struct LineDecisionPages: PageGroup {
         let back: String
     }
 
-    private func find(_ call: PageCall) async throws -> (id: GiftImportID, path: String) {
-        let upload = try await imports.giftImport(call.id("import"), for: call.user()).record
-        guard upload.organization == (try call.id("organization")) else { throw DomainError.notFound }
-        return (upload.id, "/organizations/\(upload.organization)/imports/\(upload.id)")
-    }
-
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
-        let (id, path) = try await find(call)
-        let page = try await imports.decisions(of: id, call.page(limit: 50), for: call.user())
-        let view = ListView(lines: page.items.map { DecidedLineView($0) }, more: call.next(page), back: path)
+        let upload = try await call.giftImport(imports).record
+        let page = try await imports.decisions(of: upload.id, call.page(limit: 50), for: call.user())
+        let lines = page.items.map { DecidedLineView($0, isInTable: upload.isStatement) }
+        let view = ListView(lines: lines, more: call.next(page), back: upload.pagePath)
         return .page("line-decisions", view, title: "Decisions about lines")
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let ((id, path), user) = (try await find(call), try call.user())
+        let (upload, user) = (try await call.giftImport(imports).record, try call.user())
         let (line, decision) = try call.read { form in
             (form.required("line", "Line", IntegerRule.integer(1...Int64(GiftImport.maxBytes))), Self.decision(&form))
         }
         return try await call.confirming("We are saving the decision") {
-            try await call.repeating { try await imports.decide(line: Int(line), of: id, decision, by: user) }
-            return .redirect(path + "/decisions")
+            try await call.repeating { try await imports.decide(line: Int(line), of: upload.id, decision, by: user) }
+            let isReopened = call.form.text("decision") == LineDecision.Kind.open.name
+            return .redirect(isReopened ? "/organizations/\(upload.organization)/bank" : upload.pagePath + "/decisions")
         }
     }
 

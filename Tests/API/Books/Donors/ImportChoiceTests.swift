@@ -63,12 +63,12 @@ import Testing
                 #expect(page.text.contains(text))
             }
             let unknown = try #require(preview["values"].array?.last?["id"].string)
-            page = try await browser.send(form("values", in: page), ["value-\(unknown)": "on"])
-            page = try await browser.send(form("columns", in: page))
+            page = try await browser.send(form("answer", in: page), ["value-\(unknown)": "on"])
+            page = try await browser.send(form("confirm", in: page), ["update": "on"])
             #expect(page.text.contains("Import 58 gifts"))
 
-            let next = try #require(page.html.firstMatch(of: #/href="([^"]*)#rows"/#))
-            var rows = try form("lines", in: await browser.open(Browser.unescaped(String(next.1))))
+            let next = try #require(page.html.firstMatch(of: #/name="next" value="([^"]*)"/#))
+            var rows = try form("confirm", in: await browser.send(page.form(), ["next": String(next.1)]))
             #expect(rows.fields.removeValue(forKey: "line-60") == "on" && rows.fields["line-51"] == nil)
             page = try await browser.send(rows)
             #expect(page.text.contains("You have unticked this row."))

@@ -54,7 +54,7 @@ import Testing
             var (browser, page) = try await open(preview, world)
             page.text.expect(has: "Probably known as: Cora Cedar · €30 · 1 March 2024")
             #expect(form("confirm", in: page) == nil)
-            page = try await browser.send(#require(form("rows", in: page)), ["answer-3": "skip", "answer-4": "skip"])
+            page = try await browser.send(#require(form("answer", in: page)), ["answer-3": "skip", "answer-4": "skip"])
             page.text.expect(has: "Import 1 gift")
             _ = try await browser.send(#require(form("confirm", in: page)))
             try await world.runJobs()
@@ -156,7 +156,7 @@ import Testing
             let (browser, path) = (try await scene.browser(), "/organizations/\(scene.organization)/imports/\(id)")
             var page = try await browser.open(path)
             page.text.expect(has: "Probably known as a deposit")
-            page = try await browser.send(#require(form("rows", in: page)), ["answer-2": "skip"])
+            page = try await browser.send(#require(form("answer", in: page)), ["answer-2": "skip"])
             _ = try await browser.send(#require(form("confirm", in: page)))
             try await scene.runJobs()
             expect(
@@ -177,7 +177,7 @@ import Testing
             let funds = try #require(first.json["plan"]["funds"].array)
             #expect(funds.map { $0["suggestedEventId"].string } == [roof, nil])
             let choices = zip(funds, [roof, world.event]).map { ("fund-\($0["id"].string ?? "")", $1) }
-            page = try await browser.send(#require(form("funds", in: page)), Dictionary(uniqueKeysWithValues: choices))
+            page = try await browser.send(#require(form("answer", in: page)), Dictionary(uniqueKeysWithValues: choices))
             _ = try await browser.send(#require(form("confirm", in: page)))
             try await world.runJobs()
             expect(try await [world.offline(), world.offline(of: roof)] == [16_000, 20_000])

@@ -35,7 +35,10 @@ import Testing
             let browser = try await scene.browser()
             for amount in [50, 60] {
                 if amount == 60 { try await scene.give(6_000, anonymous: true) }
-                let upload = try await scene.previewStatement(["2031-03-10,Dora,,\(amount).00,,100.00"])
+                let upload = try await scene.previewStatement(
+                    ["2031-03-10,Dora,\(amount).00"],
+                    header: "Date,Name,Amount"
+                )
                 expect(try await scene.openQuestions(of: upload) == [])
                 try await browser.open(scene.importPage(upload)).text.expect(
                     has: "Anonymous online gifts are never compared"
@@ -131,25 +134,6 @@ import Testing
             try await scene.confirmStatement(upload, #""acceptProposals": true, "otherAnswers": {"refund": "deduct"}"#)
             expect(try await scene.validGifts() == ["Tom Shaw 4000", "Tom Shaw 9500"])
             try await scene.expectNoEffect(of: scene.previewStatement(rows.reversed()))
-        }
-    }
-
-    @Test func aDepositThatIsRecordedAfterItsLineOffersThatLine() async throws {
-        try await TreasurerScene.run { scene in
-            let cheques = try await [scene.cheque(10_000), scene.cheque(20_000)]
-            let upload = try await scene.previewStatement(["2031-03-09,Counter credit,,300.00,,300.00"])
-            expect(try await scene.openQuestions(of: upload) == ["2 probablyKnown -"])
-            try await scene.confirmStatement(upload, #""otherAnswers": {"probablyKnown": "book"}"#)
-            let deposit = try #require(try await scene.deposit(cheques).json["id"].string)
-
-            let browser = try await scene.browser()
-            let path = "/organizations/\(scene.organization)/books/deposits/\(deposit)"
-            let form = try await browser.open(path).form(scene.importPage(upload) + "/decisions")
-            try await browser.send(form, ["decision": "recorded deposit \(deposit)"]).text.expect(
-                has: "Already recorded as a deposit"
-            )
-            expect(try await scene.validGifts().count == 2)
-            expect(try await !browser.open(path).text.contains("May count twice"))
         }
     }
 }

@@ -49,9 +49,10 @@ import Testing
                 try await scene.openQuestions(of: upload) == ["2 probablyKnown skip", "3 payment pay", "4 payment pay"]
             )
             let browser = try await scene.browser()
-            let page = try await browser.open(scene.importPage(upload))
-            page.text.expect(has: "It pays an invoice: Acme Ltd · INV-000001 · $1,500 due")
-            _ = try await browser.send(page.form(), ["finish": "on"])
+            _ = try await browser.send(browser.open(scene.importPage(upload)).form())
+            var table = try await scene.bankTable()
+            table.page.text.expect(has: "Pays an invoice · Acme Ltd · INV-000001 · $1,500 due")
+            try await table.confirm()
             try await scene.runJobs()
             expect(try await Self.due(order, scene) == [0, 0])
             expect(try await scene.validGifts() == ["Zoë Nair 400000"])

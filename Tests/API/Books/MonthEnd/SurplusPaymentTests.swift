@@ -68,12 +68,18 @@ import Testing
             let rows = ["2031-03-10,Acme Ltd,INV-000001,80.00,,80.00"]
             let upload = try await scene.previewStatement(rows)
             expect(try await scene.openQuestions(of: upload) == ["2 payment -"])
-            try await scene.browser().open(scene.importPage(upload)).text.expect(has: "The whole $80 must be returned")
             try await scene.confirmStatement(upload, #""answers": [{"line": 2, "answer": "overpay"}]"#)
             expect(try await Self.dueBack(scene) + [Self.bank(scene)] == [8_000, 8_000])
             expect(try await scene.validGifts() == [])
             expect(try await scene.undoStatement(upload) == [])
             expect(try await Self.dueBack(scene) + [Self.bank(scene)] == [0, 0])
+
+            var table = try await scene.bankTable(with: rows)
+            let row = try #require(table.rows.first)
+            table.set("decision", of: row, to: row.options.first { $0.text.hasPrefix("Pays") }?.value)
+            table.set("rest", of: row, to: "overpayment")
+            try await table.confirm()
+            expect(try await Self.dueBack(scene) + [Self.bank(scene)] == [8_000, 8_000])
         }
     }
 }

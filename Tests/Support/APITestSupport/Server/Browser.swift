@@ -109,7 +109,17 @@ final class Browser: Sendable {
         headers: HTTPFields = [.fetchSite: "same-origin"]
     ) async throws -> Window {
         let fields = form.fields.merging(typed) { $1 }.map { "\(URLText.encoded($0))=\(URLText.encoded($1))" }
-        return try await ask(.post, form.action, fields.joined(separator: "&"), headers)
+        return try await ask(.post, form.action, Array(fields.joined(separator: "&").utf8), headers)
+    }
+
+    /// Sends a form with a file in its field `file`.
+    func send(_ form: WebForm, _ typed: [String: String] = [:], file: [UInt8]) async throws -> Window {
+        let head = "--Boundary7\r\nContent-Disposition: form-data; name="
+        let fields = form.fields.merging(typed) { $1 }.filter { $0.key != "file" }
+        let text = fields.map { "\(head)\"\($0)\"\r\n\r\n\($1)\r\n" }.joined()
+        let body = Array("\(text)\(head)\"file\"; filename=\"file\"\r\n\r\n".utf8) + file + "\r\n--Boundary7--\r\n".utf8
+        let headers: HTTPFields = [.fetchSite: "same-origin", .contentType: "multipart/form-data; boundary=Boundary7"]
+        return try await ask(.post, form.action, body, headers)
     }
 
     /// Signs up a user, and leaves them signed in.
@@ -131,21 +141,21 @@ final class Browser: Sendable {
     private func ask(
         _ method: HTTPRequest.Method,
         _ address: String,
-        _ body: String?,
+        _ body: [UInt8]?,
         _ more: HTTPFields = [:]
     ) async throws -> Window {
         var (method, address, body) = (method, address, body)
         for _ in 0..<5 {
             var headers = more
             headers[.accept] = "text/html,application/xhtml+xml"
-            if body != nil { headers[.contentType] = "application/x-www-form-urlencoded" }
+            headers[.contentType] = body == nil ? nil : more[.contentType] ?? "application/x-www-form-urlencoded"
             let known = cookies.withLockedValue { $0.map { "\($0)=\($1)" } }.joined(separator: "; ")
             if !known.isEmpty { headers[.cookie] = known }
             let response = try await client.executeRequest(
                 uri: address,
                 method: method,
                 headers: headers,
-                body: body.map { ByteBuffer(string: $0) }
+                body: body.map { ByteBuffer(bytes: $0) }
             )
             for cookie in response.headers[values: .setCookie] { keep(cookie) }
             guard [302, 303].contains(response.status.code), let target = response.headers[.location] else {

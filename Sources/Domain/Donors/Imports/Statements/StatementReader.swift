@@ -2,18 +2,10 @@ internal import DomainCore
 
 /// A movement that a bank statement lists.
 struct StatementEntry {
-    let line: Int
-    /// The bank's words about the payer and the purpose.
-    let text: String
     /// See ``ImportRowReader/content(of:_:)``.
     let content: [UInt8]
     /// It has a donor only if the file states the payer's name by itself. Any other text is its description.
     let payment: ImportedPayment
-
-    var date: CalendarDate { payment.entry.date }
-    /// Negative if the money went out.
-    var amount: Int64 { payment.isNegative ? -payment.entry.amount : payment.entry.amount }
-    var payer: String? { payment.entry.donor?.name }
 }
 
 /// Reads the rows of a bank statement. Unlike ``RowClassifier``, it does not judge what the money is.
@@ -61,7 +53,7 @@ struct StatementReader {
         }
         guard cells != reader.layout.headers, hasMovedMoney(cells) else { return nil }
         do {
-            return .line(try entry(cells, line: row.line))
+            return .line(try entry(cells))
         } catch let error as ImportRowReader.Invalid {
             return failure(error.column, error.detail)
         } catch {
@@ -78,7 +70,7 @@ struct StatementReader {
         return hasAmount && !status.contains(where: Self.unbookedWords.contains)
     }
 
-    private func entry(_ cells: [String], line: Int) throws -> StatementEntry {
+    private func entry(_ cells: [String]) throws -> StatementEntry {
         var payment = try reader.payment(truncated(cells))
         payment.isNegative = payment.isNegative || isMarkedOutgoing(cells)
         (payment.isDebit, payment.entry.method) = (payment.isNegative, .transfer)
@@ -87,10 +79,9 @@ struct StatementReader {
         let hasNameParts = payerIndex == nil && reader.layout.columns[.lastName] != nil
         let payer = hasNameParts ? payment.entry.donor?.name : payer(in: cells)
         if payer != payment.entry.donor?.name { payment.entry.donor = payer.map { ContactDetails(name: $0) } }
-        let rest = values(at: textIndexes, cells).filter { $0 != payer }
-        payment.description = rest.isEmpty ? nil : Self.joined(rest)
-        let text = Self.joined([payer].compactMap(\.self) + rest)
-        return StatementEntry(line: line, text: text, content: content, payment: payment)
+        let rest = values(at: textIndexes, cells).filter { $0 != payer }.joined(separator: " · ")
+        payment.description = rest.isEmpty ? nil : String(rest.unicodeScalars.prefix(Self.maxTextScalars))
+        return StatementEntry(content: content, payment: payment)
     }
 
     private func isMarkedOutgoing(_ cells: [String]) -> Bool {
@@ -128,9 +119,5 @@ struct StatementReader {
             if !ImportRowReader.blanks.contains(value.lowercased()), !found.contains(value) { found.append(value) }
         }
         return found
-    }
-
-    private static func joined(_ texts: [String]) -> String {
-        String(texts.joined(separator: " · ").unicodeScalars.prefix(maxTextScalars))
     }
 }

@@ -1,0 +1,70 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIPlatform
+
+/// What the statements and the books do not have in common, for the partials `bank-remainders` and `bank-remainder`.
+struct BankRemaindersView: Sendable {
+    struct Item: Sendable {
+        /// Relative to the organization's pages.
+        let link: String
+        let title: String
+        let day: String
+        let amount: String
+        /// The line in the linked import, if it should be decided again.
+        var reopenedLine: String?
+    }
+
+    struct List: Sendable {
+        private static let maxShown = 100
+
+        let count: String
+        let items: [Item]
+        let isCut: Bool
+
+        fileprivate init?<Element>(_ all: [Element], _ item: (Element) -> Item) {
+            if all.isEmpty { return nil }
+            (count, items, isCut) = ("\(all.count)", all.prefix(Self.maxShown).map(item), all.count > Self.maxShown)
+        }
+    }
+
+    let undecided: List?
+    let unexplained: List?
+    let outdated: List?
+
+    init(_ remainders: BankRemainders) {
+        undecided = List(remainders.lines) { Self.item($0, link: "/bank") }
+        unexplained = List(remainders.movements) { entry in
+            Item(
+                link: Self.link(to: entry.item.id),
+                title: CountText.capital(entry.title),
+                day: DonorsText.day(entry.date),
+                amount: MoneyText.exact(entry.money)
+            )
+        }
+        outdated = List(remainders.outdated) { decision in
+            let appearance = decision.appearances.last
+            var item = Self.item(decision, link: appearance.map { "/imports/\($0.upload)/decisions" } ?? "/bank")
+            item.reopenedLine = appearance.map { "\($0.line)" }
+            return item
+        }
+    }
+
+    private static func item(_ decision: LineDecision, link: String) -> Item {
+        Item(
+            link: link,
+            title: decision.text?.description ?? "Line \(decision.appearances.last?.line ?? 0)",
+            day: DonorsText.day(decision.date),
+            amount: MoneyText.exact(decision.money)
+        )
+    }
+
+    private static func link(to money: MoneyReference) -> String {
+        switch money.kind {
+        case .offlineGift, .sale: "/offline-payments/\(money.id)"
+        case .deposit: "/books/deposits/\(money.id)"
+        case .claim: "/gift-aid/claims/\(money.id)"
+        case .payout: "/books/payouts"
+        default: "/books"
+        }
+    }
+}

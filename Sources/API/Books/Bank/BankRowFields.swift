@@ -1,0 +1,78 @@
+internal import APIFrame
+internal import APIPlatform
+
+/// The fields of one row of the bank's table. A field that the row's decision hides has no effect.
+struct BankRowFields {
+    /// The values of ``decision`` and ``rest`` that are no ``LineOption``. An empty value means "decide later".
+    enum Choice: String {
+        case gift, ignored, overpayment, several
+    }
+
+    let line: LineID
+
+    init(_ line: LineID) { self.line = line }
+
+    /// Returns the rows of a submitted form, in the order in which they were shown.
+    static func all(in form: Form) -> [BankRowFields] {
+        (form.text("lines") ?? "").split(separator: " ").compactMap { LineID(String($0)) }.map(BankRowFields.init)
+    }
+
+    /// Names the row in an error, even if somebody else has decided its line meanwhile.
+    var label: String { "label-\(line)" }
+    var decision: String { "decision-\(line)" }
+    var partPrefix: String { "part-\(line)-" }
+    var rest: String { "rest-\(line)" }
+    var donor: String { "donor-\(line)" }
+    var cause: String { "cause-\(line)" }
+    var remember: String { "remember-\(line)" }
+
+    /// The ids of the chosen options, in the order in which they were shown.
+    func options(in form: Form) -> [String] {
+        guard let value = form.text(decision) else { return [] }
+        switch Choice(rawValue: value) {
+        case nil: return [value]
+        case .several:
+            return form.names(like: partPrefix + "*").sorted { ($0.count, $0) < ($1.count, $1) }.compactMap(form.text)
+        default: return []
+        }
+    }
+
+    /// What becomes of the amount that no option takes.
+    func restChoice(in form: Form) -> Choice? {
+        form.text(options(in: form).isEmpty ? decision : rest).flatMap(Choice.init)
+    }
+
+    /// Returns nil if the line is left for later.
+    func answer(in form: Form) -> LineAnswer? {
+        guard form.text(decision) != nil else { return nil }
+        let rest: LineAnswer.Rest? =
+            switch restChoice(in: form) {
+            case .gift: form.text(cause).flatMap { EventID($0) }.map { .gift(form.donor(donor), $0) }
+            case .ignored: .ignored
+            case .overpayment: .overpayment
+            case .several, nil: nil
+            }
+        let options = options(in: form)
+        return LineAnswer(options: options, rest: rest, remembers: options.isEmpty && form.isTicked(remember))
+    }
+
+    /// Fills in a row's preselection, unless the row has been submitted.
+    func suggest(_ row: StatementRow, in form: inout Form) {
+        if form.isTicked(label) { return }
+        form.suggest(row.preselectedValue, for: decision)
+        form.suggest(row.cause.description, for: cause)
+        if let name = row.donor?.name { form.suggest(donor: row.donor?.id, named: name, for: donor) }
+        if row.isRemembered { form.put("on", for: remember) }
+    }
+}
+
+extension StatementRow {
+    var preselectedValue: String? {
+        if let option = preselection?.options.first { return option }
+        return switch preselection?.rest {
+        case .gift: BankRowFields.Choice.gift.rawValue
+        case .ignored: BankRowFields.Choice.ignored.rawValue
+        case .overpayment, nil: nil
+        }
+    }
+}

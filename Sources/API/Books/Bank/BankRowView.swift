@@ -1,0 +1,121 @@
+internal import APIFrame
+internal import APIGiving
+internal import APIPlatform
+
+/// The view of the partial `bank-row`.
+struct BankRowView: Sendable {
+    struct Option: Sendable {
+        let value: String
+        let text: String
+        /// Its amounts for each of ``BankSum/Kind/ofOptions``, in minor units.
+        let shares: String
+        let isPartial: Bool
+        let isChosen: Bool
+        /// Its tick box, for a line with several parts.
+        let partName: String
+        let isPart: Bool
+    }
+
+    let id: String
+    let day: String
+    let bankText: String
+    let amount: String
+    let lineUnits: String
+    let group: String
+    let isIncoming: Bool
+    let decision: FormField
+    let options: [Option]
+    let canSplit: Bool
+    let rest: FormField
+    let overpayment: String?
+    let donor: DonorField
+    let rowCauses: [SelectOption]
+    let remember: FormField?
+    let reason: String?
+    let resemblesDecidedLine: Bool
+
+    init(_ row: StatementRow, _ visit: DonorsVisit, _ form: Form) {
+        let fields = BankRowFields(row.id)
+        let parts = fields.options(in: form)
+        id = row.id.description
+        day = DonorsText.day(row.date)
+        bankText = row.text.isEmpty ? "No text" : row.text
+        amount = MoneyText.exact(row.money)
+        lineUnits = "\(abs(row.money.amount))"
+        group = BankSum.group(of: row.money)
+        isIncoming = row.money.amount > 0
+        decision = form.field(fields.decision)
+        options = row.options.enumerated().map { index, option in
+            Option(
+                value: option.id,
+                text: option.text,
+                shares: BankSum.Kind.ofOptions.map { "\($0.amount(in: option))" }.joined(separator: " "),
+                isPartial: abs(option.amount) < abs(row.money.amount),
+                isChosen: form.text(fields.decision) == option.id,
+                partName: fields.partPrefix + "\(index)",
+                isPart: parts.contains(option.id)
+            )
+        }
+        canSplit = options.count > 1
+        rest = form.field(fields.rest)
+        let dues = row.options.flatMap(\.entries).filter { $0.action == .pay }.map(\.item.id.kind)
+        let excesses = [
+            dues.contains(.invoice) ? "paid too much, to be returned" : nil,
+            dues.contains(.claim) ? "interest on the claim" : nil,
+        ].compactMap(\.self)
+        overpayment = excesses.isEmpty ? nil : CountText.capital(excesses.joined(separator: ", or "))
+        donor = DonorField(fields.donor, label: "Donor", of: visit.organization, in: form)
+        rowCauses = visit.overview.events.filter { $0.status != .cancelled && $0.currency == row.money.currency }.map {
+            let value = $0.id.description
+            return SelectOption(value: value, text: $0.details.name, isChosen: value == form.text(fields.cause))
+        }
+        remember = row.canRemember ? form.field(fields.remember) : nil
+        reason =
+            switch form.text(fields.decision) == row.preselectedValue ? row.reason : nil {
+            case .name: "the amount and the name match"
+            case .reference: "the amount and the reference match"
+            case .payer: "you asked to remember this payer"
+            case nil: nil
+            }
+        resemblesDecidedLine = row.resemblesDecidedLine
+    }
+}
+
+extension LineOption {
+    private static let maxListedItems = 4
+
+    fileprivate var text: String {
+        guard let first = entries.first, let last = entries.last, first.action == .deposit else {
+            return entries.map { "\($0.verb) \($0.summary)" }.joined(separator: " + ")
+        }
+        let items =
+            entries.count > Self.maxListedItems
+            ? "\(entries.count) payments in hand, from \(first.summary) to \(last.summary)"
+            : entries.map(\.summary).joined(separator: " + ")
+        return "\(first.verb) \(items)"
+    }
+}
+
+extension BankEntry {
+    fileprivate var verb: String {
+        switch action {
+        case .match: "Recorded:"
+        case .pay: "Pays"
+        case .deposit: "Deposit of"
+        case .bounce: "Bounce of"
+        case .refund: "Refund of"
+        }
+    }
+
+    /// Such as `bounce of a gift · Ada Alder · cheque · 000417`.
+    var title: String {
+        let prefix = action != .match || movement == .received ? "" : movement == .bounced ? "bounce of " : "refund of "
+        return [prefix + item.id.kind.noun, item.names.first, item.method?.name, item.reference]
+            .compactMap(\.self).joined(separator: " · ")
+    }
+
+    fileprivate var summary: String {
+        let amount = MoneyText.short(Money(abs(money.amount), money.currency))
+        return "\(title) · \(amount)" + (action == .pay ? " due" : " · \(DonorsText.day(date))")
+    }
+}

@@ -1,0 +1,88 @@
+import TestAssertions
+import Testing
+
+@testable import APITestSupport
+
+@Suite struct BankPageTests {
+    private static let february = [
+        "2031-02-03,Ada Alder,ROOF,50.00,,50.00", "2031-02-14,County Council,GRANT,5000.00,,5050.00",
+    ]
+
+    /// Books the gift, and leaves the grant out.
+    private static func reconcileFebruary(_ scene: TreasurerScene) async throws -> BankTable {
+        var table = try await scene.bankTable(with: february)
+        try #require(table.rows.map(\.decision) == ["", ""])
+        table.set("decision", of: table.rows[0], to: "gift")
+        table.set("remember", of: table.rows[0], to: "on")
+        table.set("decision", of: table.rows[1], to: "ignored")
+        try await table.confirm()
+        return table
+    }
+
+    @Test func aLongerFileShowsOnlyItsNewLinesAndTheirSums() async throws {
+        try await TreasurerScene.run { scene in
+            _ = try await Self.reconcileFebruary(scene)
+            let march = ["2031-03-03,Ada Alder,ROOF,50.00,,5100.00", "2031-03-04,Tom Shaw,,60.00,,5160.00"]
+            var table = try await scene.bankTable(with: Self.february + march)
+            try #require(table.rows.map(\.text) == ["Ada Alder · ROOF", "Tom Shaw"])
+            #expect(table.rows[1].options.map(\.text) == ["Decide later", "A new gift", "Not for these books"])
+            table.page.text.expect(has: "New gifts $50.00", "Decide later $60.00", "you asked to remember this payer")
+            try await table.confirm()
+            #expect(table.rows.map(\.text) == ["Tom Shaw"])
+            expect(try await scene.validGifts() == ["Ada Alder 5000", "Ada Alder 5000"])
+        }
+    }
+
+    @Test func aLineThatWasLeftOutKeepsItsPayer() async throws {
+        try await TreasurerScene.run { scene in
+            var table = try await Self.reconcileFebruary(scene)
+            table.page.text.expect(has: "Bank statement, 3 February 2031 to 14 February 2031 1 gift booked, $50")
+            let id = try #require(try await scene.items("/imports").first?["id"].string)
+            let decisions = try await table.browser.open(scene.importPage("/v1/imports/\(id)/decisions"))
+            decisions.text.expect(has: "Ada Alder", "County Council")
+            _ = try await table.browser.send(decisions.form(), ["line": "3"])
+            try await table.reload()
+            table.set("decision", of: try #require(table.rows.first), to: "gift")
+            try await table.confirm()
+            expect(try await scene.validGifts() == ["Ada Alder 5000", "County Council 500000"])
+        }
+    }
+
+    @Test func aRefusedRowKeepsItsEntriesAndTheOthersAreBooked() async throws {
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable(with: Self.february)
+            for row in table.rows { table.set("decision", of: row, to: "gift") }
+            table.set("donor", of: try #require(table.rows.last), to: "nobody@example.org")
+            try await table.confirm()
+            #expect(table.page.status == 422)
+            #expect(table.rows.map { [$0.decision, $0.donor] } == [["gift", "nobody@example.org"]])
+            expect(try await scene.validGifts() == ["Ada Alder 5000"])
+        }
+    }
+
+    @Test func theMonthEndShowsBothRemaindersAndStillCloses() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.recordTransfer(52_000, from: "Tom Shaw", on: "2031-02-10")
+            let browser = try await scene.bankTable(with: Self.february + ["2031-03-02,Mia Roy,,5.00,,5055.00"]).browser
+            let page = try await browser.open("/organizations/\(scene.organization)/books/close?month=2031-02")
+            page.text.expect(has: "not decided: 2", "County Council", "Tom Shaw", "$520.00", lacks: "Mia Roy")
+            try await browser.send(page.form()).text.expect(has: "Closed")
+        }
+    }
+
+    @Test func aListsUntickedRowIsNotBookedAndItsNewSumIsShownFirst() async throws {
+        try await TreasurerScene.run { scene in
+            let rows = ["Ada Alder,50,2031-03-03", "County Council,5000,2031-03-04"]
+            let upload = try await scene.previewStatement(rows, header: "Name,Amount,Date")
+            let browser = try await scene.browser()
+            var form = try await browser.open(scene.importPage(upload)).form()
+            form.fields["line-3"] = nil
+            let page = try await browser.send(form, ["certifiedElsewhere": "yes"])
+            page.text.expect(has: "Nothing is booked yet", "$50 in all")
+            expect(try page.form().fields["certifiedElsewhere"] == "yes")
+            _ = try await browser.send(page.form())
+            try await scene.runJobs()
+            expect(try await scene.validGifts() == ["Ada Alder 5000"])
+        }
+    }
+}

@@ -1,0 +1,143 @@
+import Testing
+
+@testable import APITestSupport
+
+/// The page Bank, as a treasurer without JavaScript uses it.
+struct BankTable {
+    struct Row: Sendable {
+        let id: String
+        let day: String
+        let text: String
+        /// In minor units, and negative if the money went out.
+        let amount: Int
+        let options: [(value: String, text: String)]
+        /// The values that the page has filled in. An empty decision means "decide later".
+        let decision: String
+        let donor: String
+
+        var decisionText: String { options.first { $0.value == decision }?.text ?? "" }
+    }
+
+    let browser: Browser
+    let path: String
+    private(set) var page: Browser.Window
+    private(set) var rows: [Row] = []
+    private var form: Browser.WebForm?
+
+    init(_ browser: Browser, organization: String) async throws {
+        self.browser = browser
+        path = "/organizations/\(organization)/bank"
+        page = try await browser.open(path)
+        show(page)
+    }
+
+    /// The remainders, each as its title, day and amount.
+    var unexplained: [String] { remainders("unexplained") }
+    var outdated: [String] { remainders("outdated") }
+
+    mutating func reload() async throws { show(try await browser.open(path)) }
+
+    /// - Parameter layout: The answers, if the page asks how to read the file.
+    mutating func upload(
+        _ file: some Sequence<UInt8>,
+        to cause: String,
+        with fields: [String: String] = [:],
+        layout: [String: String]? = nil
+    ) async throws {
+        let form = try #require(self.form(step: "upload"))
+        show(try await browser.send(form, fields.merging(["event": cause]) { $1 }, file: Array(file)))
+        if let layout, page.address.contains("/statements/") { show(try await browser.send(page.form(), layout)) }
+        try #require(page.address.contains("?uploaded="), "\(page.text)")
+    }
+
+    mutating func upload(_ file: String, to cause: String, layout: [String: String]? = nil) async throws {
+        try await upload(file.utf8, to: cause, layout: layout)
+    }
+
+    /// Sets `decision`, `rest`, `donor`, `cause` or `remember`. Nil unticks a box.
+    mutating func set(_ field: String, of row: Row, to value: String?) { form?.fields["\(field)-\(row.id)"] = value }
+
+    /// Picks one of the suggested donors.
+    mutating func pick(donor id: String, named name: String, for row: Row) {
+        set("donor", of: row, to: name)
+        form?.fields["donor-\(row.id)-id"] = "\(id) \(name)"
+    }
+
+    mutating func split(_ row: Row, into options: [String]) {
+        set("decision", of: row, to: "several")
+        for (index, option) in options.enumerated() { form?.fields["part-\(row.id)-\(index)"] = option }
+    }
+
+    /// Presses the table's button. The page has the status 422 if a line is refused.
+    mutating func confirm() async throws { show(try await browser.send(#require(form))) }
+
+    private mutating func show(_ window: Browser.Window) {
+        page = window
+        form = form(step: "decide")
+        let fields = form?.fields ?? [:]
+        rows = page.html.pieces(from: "<tr data-line=", to: "</tr>").map { html in
+            let id = html.piece(from: "\"", to: "\"")
+            let sign = html.piece(from: "data-group=\"", to: "-") == "in" ? 1 : -1
+            let options = html.piece(from: "<select", to: "</select>").pieces(from: "<option", to: "/option>")
+            return Row(
+                id: id,
+                day: html.piece(from: "<td>", to: "<"),
+                text: Browser.unescaped(html.piece(from: "<bdi>", to: "<")),
+                amount: sign * (Int(html.piece(from: "data-units=\"", to: "\"")) ?? 0),
+                options: options.map {
+                    ($0.piece(from: "\"", to: "\""), Browser.unescaped($0.piece(from: ">", to: "<")))
+                },
+                decision: fields["decision-\(id)"] ?? "",
+                donor: fields["donor-\(id)"] ?? ""
+            )
+        }
+    }
+
+    private func form(step: String) -> Browser.WebForm? {
+        page.html.pieces(from: "<form", to: "</form>").first { $0.piece(from: "\"step\" value=\"", to: "\"") == step }
+            .map { Browser.WebForm(head: String($0.prefix { $0 != ">" }), body: $0, on: page.address) }
+    }
+
+    private func remainders(_ id: String) -> [String] {
+        page.html.piece(from: "<h2 id=\"\(id)\"", to: "</ul>").pieces(from: "<li>", to: "</li>").map { item in
+            ["<bdi>", "<small>", "\"num\">"].map { Browser.unescaped(item.piece(from: $0, to: "<")) }
+                .joined(separator: " · ")
+        }
+    }
+}
+
+extension String {
+    /// Returns the texts between two marks.
+    fileprivate func pieces(from start: String, to end: String, limit: Int = .max) -> [String] {
+        let (bytes, start, end) = (Array(utf8), Array(start.utf8), Array(end.utf8))
+        func index(of mark: [UInt8], from offset: Int) -> Int? {
+            var index = offset
+            while index < bytes.count {
+                if bytes[index] == mark[0], bytes[index...].starts(with: mark) { return index }
+                index += 1
+            }
+            return nil
+        }
+        var (found, offset) = ([String](), 0)
+        while found.count < limit, let first = index(of: start, from: offset),
+            let last = index(of: end, from: first + start.count)
+        {
+            found.append(String(decoding: bytes[(first + start.count)..<last], as: UTF8.self))
+            offset = last + end.count
+        }
+        return found
+    }
+
+    fileprivate func piece(from start: String, to end: String) -> String {
+        pieces(from: start, to: end, limit: 1).first ?? ""
+    }
+}
+
+extension TreasurerScene {
+    /// Opens the page, and uploads the rows under ``statementHeader`` if there are any.
+    func bankTable(with rows: [String] = []) async throws -> BankTable {
+        var table = try await BankTable(browser(), organization: organization)
+        if !rows.isEmpty { try await table.upload(([Self.statementHeader] + rows).joined(separator: "\n"), to: event) }
+        return table
+    }
+}
