@@ -23,6 +23,9 @@ extension CharitiesCapability {
             for number: ReceiptNumber in [.serial(part), .id(part)] {
                 guard let receipt = try await txn.receipt(number, of: id) else { continue }
                 var writer = try await RegisterWriter(of: id, in: txn)
+                for number in receipt.recalledWith {
+                    if let other = try await txn.receipt(number, of: id) { try await writer.markUnreached(other) }
+                }
                 return try await writer.markUnreached(receipt)
             }
         default: break

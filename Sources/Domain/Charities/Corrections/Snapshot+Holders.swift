@@ -14,6 +14,8 @@ struct DocumentHolder {
     var email: String?
     /// The user who has that address, if they hold the document on the donor's behalf.
     var proxy: UserID?
+
+    func isSame(as other: Self) -> Bool { (donor?.id, email, proxy) == (other.donor?.id, other.email, other.proxy) }
 }
 
 extension Snapshot {

@@ -33,6 +33,7 @@ struct InvoiceMail: Job {
             guard try await snapshot.mayMailDocuments(of: id, notifier.settings),
                 let buyer = try await snapshot.buyer(of: invoice)
             else { return { $0.list(.invoice(job.number), of: id, as: .toPost) } }
+            let isReplaced = try await snapshot.replacement(of: invoice) != nil
             let mail = AddressMail(
                 to: buyer.email,
                 notice: Notices.invoiceCancelled,
@@ -40,7 +41,7 @@ struct InvoiceMail: Job {
                 facts: [
                     NoticeArgument("organization", .text(invoice.issuer.name ?? invoice.eventName)),
                     NoticeArgument("number", .text(invoice.name)), NoticeArgument(organization: id),
-                ],
+                ] + (isReplaced ? [.variant("corrected")] : []),
                 language: try await snapshot.language(ofUser: buyer.user),
                 isOptional: false,
                 cause: .account(UserID(id.rawValue), for: id),

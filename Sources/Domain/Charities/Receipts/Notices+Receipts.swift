@@ -37,6 +37,27 @@ extension Notices {
             ),
         ]
     )
+    .adding(
+        variant: "corrected",
+        [
+            .english: .init(
+                "Invoice {number} from {organization} is corrected",
+                "The attached invoice replaces invoice {number}."
+            ),
+            .german: .init(
+                "Rechnung {number} von {organization} wurde berichtigt",
+                "Die beiliegende Rechnung ersetzt die Rechnung {number}."
+            ),
+            .spanish: .init(
+                "La factura {number} de {organization} se ha corregido",
+                "La factura adjunta sustituye a la factura {number}."
+            ),
+            .french: .init(
+                "La facture {number} de {organization} est corrigée",
+                "La facture jointe remplace la facture {number}."
+            ),
+        ]
+    )
 
     static let receiptCancelled = Notice(
         147,
@@ -58,6 +79,48 @@ extension Notices {
             .french: .init(
                 "Le reçu {number} de {organization} est annulé",
                 "Merci de ne plus utiliser le document {number}. Si un autre le remplace, il est joint."
+            ),
+        ]
+    )
+    .adding(
+        variant: "corrected",
+        [
+            .english: .init(
+                "Receipt {number} from {organization} is corrected",
+                "Please use the attached document {replacement} in place of {number}."
+            ),
+            .german: .init(
+                "Beleg {number} von {organization} wurde berichtigt",
+                "Bitte verwenden Sie den beiliegenden Beleg {replacement} anstelle von {number}."
+            ),
+            .spanish: .init(
+                "El recibo {number} de {organization} se ha corregido",
+                "Utilice el documento adjunto {replacement} en lugar del {number}."
+            ),
+            .french: .init(
+                "Le reçu {number} de {organization} est corrigé",
+                "Merci d'utiliser le document {replacement}, ci-joint, à la place du document {number}."
+            ),
+        ]
+    )
+    .adding(
+        variant: "several",
+        [
+            .english: .init(
+                "Correction of your receipts from {organization}",
+                "Documents {others} and {number} are no longer valid. Any replacements are attached."
+            ),
+            .german: .init(
+                "Berichtigung Ihrer Belege von {organization}",
+                "Die Belege {others} und {number} gelten nicht mehr. Falls Sie Ersatz erhalten, liegt er bei."
+            ),
+            .spanish: .init(
+                "Corrección de sus recibos de {organization}",
+                "Los documentos {others} y {number} ya no son válidos. Si hay otros nuevos, van adjuntos."
+            ),
+            .french: .init(
+                "Correction de vos reçus de {organization}",
+                "Les documents {others} et {number} ne sont plus valables. Ceux qui les remplacent sont joints."
             ),
         ]
     )

@@ -80,6 +80,10 @@ package struct Receipt: Record, Hashable {
     var heldPredecessors: [ReceiptNumber] = []
     /// Whether its holders have been notified of its cancellation.
     var isRecalled = false
+    /// The other documents in the mail about its cancellation, which share that mail's fate.
+    var recalledWith: [ReceiptNumber] = []
+    /// Whether a bank has taken money back. Only a draft has it: it is not stored.
+    var isChargedBack = false
     /// Whether a statement is printed with a greeting, and can carry tax receipts as its rows.
     package internal(set) var isLetter = false
     package var unknownFields = UnknownFields()
@@ -144,6 +148,7 @@ package struct Receipt: Record, Hashable {
         isRecalled = try reader.flag(ifPresent: 55) ?? false
         isLetter = try reader.flag(ifPresent: 56) ?? false
         proxy = try reader.id(ifPresent: 57)
+        recalledWith = try reader.receiptNumbers(58)
         guard number != nil, !lines.isEmpty else { throw RecordError("a receipt has no number or no lines") }
     }
 
@@ -179,6 +184,7 @@ package struct Receipt: Record, Hashable {
         writer.flag(55, isRecalled ? true : nil)
         writer.flag(56, isLetter ? true : nil)
         writer.id(57, proxy)
+        writer.texts(58, recalledWith.map(\.description))
     }
 }
 

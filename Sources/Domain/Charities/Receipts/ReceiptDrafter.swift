@@ -74,6 +74,7 @@ struct ReceiptDrafter {
             }
             draft.issuer.name = identity?.profile.legalName ?? first.names.organization ?? issuer.name
             (draft.paidAt, draft.payer, draft.dedication) = (paidAt, donation.donor, donation.options.tribute)
+            draft.isChargedBack = shares.flatMap(\.gift.returns).contains { $0.kind == .chargeback }
             if let charge = first.gift.charge, charge != donation.total {
                 draft.charge = charge.amount
             }
@@ -148,6 +149,7 @@ struct ReceiptDrafter {
             facts: facts
         )
         var draft = draft(.tickets, reservation.id.rawValue, to: ReceiptRecipient(of: facts), [line], isOld: false)
+        draft.isChargedBack = sale.returns.chargedBack > 0
         (draft.paidAt, draft.payer) = (paidAt, reservation.isKeptByStaff ? nil : reservation.holder)
         if reservation.charge != reservation.total { draft.charge = reservation.charge.amount }
         var target = RegisterTarget(draft)

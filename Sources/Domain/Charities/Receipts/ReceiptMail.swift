@@ -18,6 +18,8 @@ struct ReceiptMail: Job {
     let organization: OrganizationID
     let number: ReceiptNumber
     let author: UserID?
+    /// Documents that the same change has cancelled, and that may have the same holder.
+    var companions: [ReceiptNumber] = []
     var subject: UInt64 { number.parts.value }
     var revision: UInt64 { organization.rawValue << 1 | reason.rawValue & 1 }
     var unknownFields = UnknownFields()
@@ -34,6 +36,7 @@ struct ReceiptMail: Job {
         organization = try reader.id(2)
         number = try reader.record(3, as: ReceiptReference.self).number
         author = try reader.id(ifPresent: 4)
+        companions = try reader.receiptNumbers(5)
     }
 
     func write(to writer: inout RecordWriter) {
@@ -41,6 +44,7 @@ struct ReceiptMail: Job {
         writer.id(2, organization)
         writer.record(3, ReceiptReference(number))
         writer.id(4, author)
+        writer.texts(5, companions.map(\.description))
     }
 
     /// Without an author, the organization has a quota of its own.
@@ -56,15 +60,35 @@ struct ReceiptMail: Job {
             }
             if job.reason == .copy { return try await job.copy(receipt, notifier, run) }
             if receipt.isRecalled { return { _ in } }
-            try await receipts.reissueStatement(after: receipt, run.snapshot)
+            for cancelled in try await [receipt] + job.waitingCompanions(run.snapshot) {
+                try await receipts.reissueStatement(after: cancelled, run.snapshot)
+            }
             return try await job.recall(notifier, directory, run)
         }
+    }
+
+    private func waitingCompanions(_ snapshot: Snapshot) async throws -> [Receipt] {
+        if companions.isEmpty { return [] }
+        let found: [Stored<Receipt>] = try await snapshot.records(
+            at: companions.map { ReceiptKeys.receipt($0, of: organization) }
+        )
+        return found.map(\.record).filter { !$0.isRecalled }
+    }
+
+    /// Returns the companions that can share the mail, because one and the same person has them all.
+    private func companions(heldBy holders: [DocumentHolder], _ snapshot: Snapshot) async throws -> [Receipt] {
+        var found: [Receipt] = []
+        for other in try await waitingCompanions(snapshot) where holders.count == 1 {
+            let own = try await snapshot.holders(of: other)
+            if own.count == 1, own[0].isSame(as: holders[0]) { found.append(other) }
+        }
+        return found
     }
 
     private func copy(_ receipt: Receipt, _ notifier: Notifier, _ run: JobRun) async throws -> JobChanges {
         let holder = try await run.snapshot.addressee(of: receipt)
         guard notifier.settings.hasMail, let address = holder.email else { return { _ in } }
-        return try await mail(receipt, to: holder, at: address, notifier, run.snapshot, run.group)
+        return try await mail(receipt, with: [], to: holder, at: address, notifier, run.snapshot, run.group)
     }
 
     /// Mails each holder what has become of their document, and lists it for the post if one cannot be reached.
@@ -74,13 +98,16 @@ struct ReceiptMail: Job {
         guard let receipt = try await snapshot.receipt(number, of: organization) else { return { _ in } }
         let holders = try await snapshot.holders(of: receipt)
         let mayMail = try await snapshot.mayMailDocuments(of: organization, notifier.settings)
+        let others = try await companions(heldBy: holders, snapshot)
         var planned: [JobChanges] = []
         for holder in holders where mayMail {
             guard let address = holder.email else { continue }
             if holder.proxy == nil, let donor = holder.donor, try await directory.isBounced(donor, snapshot) {
                 continue
             }
-            planned.append(try await mail(receipt, to: holder, at: address, notifier, snapshot, run.group))
+            planned.append(
+                try await mail(receipt, with: others, to: holder, at: address, notifier, snapshot, run.group)
+            )
         }
         let mails = planned
         return { txn in
@@ -90,12 +117,19 @@ struct ReceiptMail: Job {
             // Otherwise the holders have yet to get the replacement.
             guard stored.replacedBy == receipt.replacedBy else { return }
             var writer = try await RegisterWriter(of: organization, in: txn)
-            try await writer.markRecalled(stored)
+            try await writer.markRecalled(stored, with: others.map(\.issuedNumber))
+            for other in others {
+                guard let current = try await txn.receipt(other.issuedNumber, of: organization), !current.isRecalled,
+                    current.replacedBy == other.replacedBy
+                else { continue }
+                try await writer.markRecalled(current)
+            }
         }
     }
 
     private func mail(
         _ receipt: Receipt,
+        with others: [Receipt],
         to holder: DocumentHolder,
         at address: String,
         _ notifier: Notifier,
@@ -103,6 +137,12 @@ struct ReceiptMail: Job {
         _ group: JobGroup
     ) async throws -> JobChanges {
         let replacement = try await snapshot.replacement(of: receipt, for: holder)?.number
+        var replacements: [ReceiptNumber] = []
+        for other in others {
+            if let next = try await snapshot.replacement(of: other, for: holder) {
+                replacements.append(next.issuedNumber)
+            }
+        }
         let language =
             if receipt.kind == .tickets, let payer = receipt.payer {
                 try await snapshot.language(ofUser: payer)
@@ -119,7 +159,7 @@ struct ReceiptMail: Job {
                 NoticeArgument("number", .text(number.description)),
                 NoticeArgument("replacement", .text(replacement?.description ?? "none")),
                 NoticeArgument(organization: organization),
-            ],
+            ] + wording(isReplaced: replacement != nil, others.map(\.issuedNumber), replacedBy: replacements),
             language: language,
             isOptional: false,
             cause: cause,
@@ -127,12 +167,30 @@ struct ReceiptMail: Job {
                 ? DocumentNumber.receipt(number).tracking(in: organization) : holder.donor?.mailTracking
         )
         let send = try await notifier.notify([mail], group)
+        let delivered = [receipt.isValid ? number : replacement].compactMap(\.self) + replacements
         return { txn in
             try await send(txn)
-            guard let valid = receipt.isValid ? number : replacement else { return }
+            if delivered.isEmpty { return }
             var writer = try await RegisterWriter(of: organization, in: txn)
-            try await writer.markDelivered(valid, by: nil, to: holder.donor?.mailRecord, through: holder.proxy)
+            for valid in delivered {
+                try await writer.markDelivered(valid, by: nil, to: holder.donor?.mailRecord, through: holder.proxy)
+            }
         }
+    }
+
+    private func wording(
+        isReplaced: Bool,
+        _ others: [ReceiptNumber],
+        replacedBy replacements: [ReceiptNumber]
+    ) -> [NoticeArgument] {
+        func list(_ numbers: [ReceiptNumber]) -> NoticeArgument.Value {
+            .text(numbers.map(\.description).joined(separator: ", "))
+        }
+        if others.isEmpty { return isReplaced && reason == .cancellation ? [.variant("corrected")] : [] }
+        return [
+            .variant("several"), NoticeArgument("others", list(others)),
+            NoticeArgument("attached", list(others + replacements)),
+        ]
     }
 }
 
@@ -162,6 +220,18 @@ extension Transaction {
 extension MailContext {
     /// Returns the documents of the register that the mail carries.
     package func registeredDocuments() async throws -> [Receipt] {
+        var found = try await documentAndReplacement()
+        for name in text("attached")?.split(separator: ", ") ?? [] {
+            guard let organization, let number = ReceiptNumber(String(name)),
+                !found.contains(where: { $0.number == number }),
+                let document = try await snapshot.receipt(number, of: organization)
+            else { continue }
+            found.append(document)
+        }
+        return found
+    }
+
+    private func documentAndReplacement() async throws -> [Receipt] {
         guard let organization, let number = text("number").flatMap(ReceiptNumber.init),
             let first = try await snapshot.receipt(number, of: organization)
         else { return [] }

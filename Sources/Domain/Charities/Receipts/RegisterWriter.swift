@@ -4,10 +4,16 @@ internal import DomainNotifications
 internal import DomainPayments
 internal import KVStore
 
+extension FeatureLevel {
+    /// One mail for the documents that one change has cancelled.
+    fileprivate static let jointCorrections: FeatureLevel = 7
+}
+
 /// The only writer of an organization's register, for one transaction.
 struct RegisterWriter {
     /// Bounds the lists of a document's holders and of the predecessors that they hold.
     private static let maxHoldings = 50
+    private static let maxDocumentsPerMail = 4
 
     private(set) var series: ReceiptSeries
     private let organization: OrganizationID
@@ -15,6 +21,8 @@ struct RegisterWriter {
     private let now: Instant
     /// The member of staff who makes the changes, whose quota pays for the notices.
     private let author: UserID?
+    /// The documents that it has recalled, by their holder.
+    private var recalled: [DonorID: [ReceiptNumber]] = [:]
 
     init(of organization: OrganizationID, by author: UserID? = nil, in txn: Transaction) async throws {
         series = try await txn.receiptSeries(of: organization)
@@ -52,6 +60,7 @@ struct RegisterWriter {
             let own = cancelled.isDelivered && !cancelled.isRecalled ? [old.issuedNumber] : []
             receipt.heldPredecessors = (receipt.heldPredecessors + old.heldPredecessors + own).suffix(Self.maxHoldings)
         }
+        (receipt.recalledWith, receipt.isChargedBack) = ([], false)
         try await save(receipt, replacing: nil)
         return receipt
     }
@@ -77,7 +86,11 @@ struct RegisterWriter {
         try await save(receipt, replacing: old)
         if old.isValid, old.mayBeOutdated { unlist(old.issuedNumber) }
         guard isNews, notifies else { return receipt }
-        for number in old.heldPredecessors + (needsNotice(old) ? [old.issuedNumber] : []) { try await recall(number) }
+        // Unlike a refund, a chargeback has no mail of its own.
+        let isHeld = needsNotice(old) || replacement?.isChargedBack == true
+        for number in old.heldPredecessors + (isHeld ? [old.issuedNumber] : []) {
+            try await recall(number, from: old.heldBy.last ?? old.payer.map { DonorID($0.rawValue) })
+        }
         return receipt
     }
 
@@ -123,14 +136,14 @@ struct RegisterWriter {
             }
         }
         if receipt != old { try await save(receipt, replacing: old) }
-        if !old.isValid, !old.isDelivered { try await recall(number) }
+        if !old.isValid, !old.isDelivered { try await recall(number, from: nil) }
     }
 
     /// - Parameter old: As this transaction has read it.
-    mutating func markRecalled(_ old: Receipt) async throws {
+    mutating func markRecalled(_ old: Receipt, with others: [ReceiptNumber] = []) async throws {
         guard tracksHolders else { return }
         var receipt = old
-        receipt.isRecalled = true
+        (receipt.isRecalled, receipt.recalledWith) = (true, others)
         try await save(receipt, replacing: old)
         unlist(old.issuedNumber)
     }
@@ -145,8 +158,18 @@ struct RegisterWriter {
 
     private var tracksHolders: Bool { txn.level >= .documentCorrections }
 
-    private func recall(_ number: ReceiptNumber) async throws {
-        try await txn.schedule(ReceiptMail(.cancellation, number, of: organization, by: author))
+    /// Each document gets a job, and the first of one holder's jobs mails them all.
+    private mutating func recall(_ number: ReceiptNumber, from holder: DonorID?) async throws {
+        var group = [number]
+        if let holder, txn.level >= .jointCorrections {
+            group += recalled[holder, default: []].filter { $0 != number }
+            recalled[holder] = group.count < Self.maxDocumentsPerMail ? group : nil
+        }
+        for each in group {
+            var mail = ReceiptMail(.cancellation, each, of: organization, by: author)
+            mail.companions = group.filter { $0 != each }
+            try await txn.schedule(mail)
+        }
     }
 
     private func unlist(_ number: ReceiptNumber) {
