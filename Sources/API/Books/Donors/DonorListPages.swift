@@ -11,7 +11,7 @@ internal import KVStore
 struct DonorListPages: PageGroup {
     private static let path = "/organizations/{organization}"
     private static let pageSize = 50
-    private static let filters = ["q", "event", "source", "from", "to"]
+    private static let filters = ["q", "event", "source", "from", "to", "amount"]
 
     private let platform: Platform
     private let lists: DonorLists
@@ -52,6 +52,7 @@ struct DonorListPages: PageGroup {
     private struct GiftsView {
         let causes: [SelectOption]
         let gifts: [ReceivedGiftRow]
+        let reports: String
         let sum: String?
         let isNarrowed: Bool
         let isFiltered: Bool
@@ -75,6 +76,7 @@ struct DonorListPages: PageGroup {
                 SelectOption(value: $0.id.description, text: $0.details.name, isChosen: $0.id == filter.event)
             },
             gifts: page.items.map { ReceivedGiftRow($0, visit) },
+            reports: visit.reportRoot,
             sum: try await sum(of: page, isFirst: call.page(limit: Self.pageSize).after == nil, filter, visit),
             isNarrowed: !form.query(Array(Self.filters.dropFirst())).isEmpty,
             isFiltered: !query.isEmpty,
@@ -119,13 +121,25 @@ struct DonorListPages: PageGroup {
         filter.source = form.optional("source", "Kind", .choice(ReceivedGift.Source.self))
         filter.from = form.optional("from", "From", .date)
         filter.to = form.optional("to", "To", .date)
+        filter.amounts = amounts(&form, visit)
         return filter
+    }
+
+    /// Reads the amount in each of the organization's currencies that can express it.
+    private static func amounts(_ form: inout Form, _ visit: DonorsVisit) -> [Money]? {
+        let currencies = Set(visit.overview.events.map(\.currency)).sorted()
+        guard let typed = form.text("amount"), let first = currencies.first else { return nil }
+        let found = currencies.compactMap { currency in
+            MoneyText.amount(typed, in: currency).map { Money($0, currency) }
+        }
+        return found.isEmpty ? form.amount("amount", "Amount", in: first).map { [Money($0, first)] } : found
     }
 
     // MARK: Donors
 
     private struct DonorsView {
         let donors: [DonorRow]
+        let reports: String
         let isFiltered: Bool
         let export: String
         let more: String?
@@ -144,6 +158,7 @@ struct DonorListPages: PageGroup {
         )
         let view = DonorsView(
             donors: page.items.map { DonorRow($0, visit) },
+            reports: visit.reportRoot,
             isFiltered: !query.isEmpty,
             export: visit.root + "/donors.csv" + (query.isEmpty ? "" : "?" + query),
             more: call.next(page).map { query.isEmpty ? $0 : $0 + "&" + query },

@@ -57,17 +57,24 @@ struct ReceiptPages: OrganizerPageGroup {
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
         let visit = try await OrganizationVisit(call, as: .manager, platform)
-        let typed = (call.query["number"] ?? "").filter { !$0.isWhitespace && $0 != "#" }
-        var page = Page<Receipt>(items: [], places: [], next: nil)
+        let typed = call.prefilledForm(["number"]).text("number") ?? ""
+        let page: Page<Receipt>
         if typed.isEmpty {
             page = try await platform.receipts.list(of: visit.id, call.page(limit: Self.pageSize), for: call.user())
-        } else if let found = try await search(typed, visit) {
+        } else if let found = try await search(typed.filter { !$0.isWhitespace && $0 != "#" }, visit) {
             return .redirect(Row(found).link)
+        } else {
+            page = try await platform.receipts.list(
+                of: visit.id,
+                issuedTo: TextSearch(typed),
+                call.page(limit: Self.pageSize),
+                for: call.user()
+            )
         }
         let settings = try await platform.receipts.settings(of: visit.id, for: call.user())
         let view = ListView(
             rows: page.items.map(Row.init),
-            more: call.next(page),
+            more: call.next(page).map { typed.isEmpty ? $0 : $0 + "&number=" + URLText.encoded(typed) },
             typed: typed,
             hasCorrections: try await platform.services.database.snapshot().hasPendingCorrections(visit.id),
             warning: visit.identity.flatMap { settings.warning(for: $0, at: platform.services.now) },
@@ -107,8 +114,8 @@ struct ReceiptPages: OrganizerPageGroup {
             let sale: String
             let issued: String
             let total: String
-            /// Nil if it is valid.
-            let state: String?
+            let state: String
+            let tone: String
         }
 
         let rows: [Row]
@@ -121,7 +128,11 @@ struct ReceiptPages: OrganizerPageGroup {
     @Sendable private func showInvoices(_ call: PageCall) async throws -> PageReply {
         let visit = try await OrganizationVisit(call, as: .manager, platform)
         let page = try await platform.receipts.invoices(of: visit.id, call.page(limit: Self.pageSize), for: call.user())
+        let sales = try await platform.services.database.snapshot().reservations(
+            anyHolder: page.items.map(\.reservation)
+        )
         let rows = page.items.map { invoice in
+            let state = state(of: invoice, due: sales.first { $0.id == invoice.reservation }?.due)
             let day = NamedTimeZone(storedOrUTC: invoice.issuer.timeZone).date(at: invoice.issuedAt)
             return InvoicesView.Row(
                 number: invoice.name,
@@ -130,7 +141,8 @@ struct ReceiptPages: OrganizerPageGroup {
                 sale: "/organize/\(invoice.event)/sales/\(invoice.reservation)",
                 issued: TimeText.Parts(date: day, hour: 0, minute: 0).fullDate,
                 total: MoneyText.exact(invoice.total),
-                state: invoice.cancelledAt == nil ? nil : CountText.capital(invoice.status)
+                state: state.text,
+                tone: state.tone
             )
         }
         let view = InvoicesView(
@@ -141,6 +153,13 @@ struct ReceiptPages: OrganizerPageGroup {
             hasSettings: visit.role == .owner && visit.identity != nil
         )
         return .page("ticket-invoices", view, title: "Ticket invoices: " + visit.name)
+    }
+
+    private func state(of invoice: SaleInvoice, due: Money?) -> (text: String, tone: String) {
+        guard invoice.cancelledAt == nil, let due else { return (CountText.capital(invoice.status), "") }
+        if due.amount <= 0 { return ("Paid", "good") }
+        let isLate = invoice.payBy.map { $0 < platform.services.now } == true
+        return isLate ? ("\(MoneyText.exact(due)) overdue", "bad") : ("\(MoneyText.exact(due)) due", "wait")
     }
 
     // MARK: One document

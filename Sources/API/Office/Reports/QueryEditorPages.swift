@@ -92,7 +92,22 @@ struct QueryEditorPages: PageGroup {
     }
 
     @Sendable private func showEditor(_ call: PageCall) async throws -> PageReply {
-        try await editor(subject(call), call, preview: nil)
+        let subject = try await subject(call)
+        guard call.request.isRead, subject.saved == nil,
+            let ranking = call.query["ranking"].flatMap({ RankingQuery(rawValue: $0) })
+        else {
+            return try await editor(subject, call, preview: nil)
+        }
+        var filled = call
+        filled.form.put(ranking.text, for: "query")
+        let zone = try await lookup.zone(of: subject.organization)
+        let options = ReportForm.read(&filled.form, defaultZone: zone, now: platform.services.now)
+        do {
+            return try await preview(ranking.text, options, subject, filled)
+        } catch let tooLarge as FormRejection {
+            filled.form = tooLarge.form
+            return try await editor(subject, filled, preview: nil)
+        }
     }
 
     private func editor(_ subject: Subject, _ call: PageCall, preview: ReportPreview?) async throws -> PageReply {

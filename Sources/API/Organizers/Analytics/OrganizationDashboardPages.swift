@@ -6,8 +6,11 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import KVStore
 
-/// The live figures of all events of an organization.
+/// An organization's overview: the work that waits, this year by month, and the live figures of all its events.
 struct OrganizationDashboardPages: PageGroup {
+    /// Bounds the reads for the number of regular donors.
+    private static let maxRecurringGifts = 500
+
     private let platform: Platform
     private let analytics: Analytics
 
@@ -28,6 +31,9 @@ struct OrganizationDashboardPages: PageGroup {
         let organization: String
         let figures: OrganizationFigures
         let nextSteps: NextSteps?
+        let waiting: [NextSteps.Step]
+        let years: [YearByMonth]
+        let regularDonors: String?
     }
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
@@ -36,8 +42,22 @@ struct OrganizationDashboardPages: PageGroup {
         let dashboard = try await analytics.dashboard(of: id, for: actor.user)
         let figures = OrganizationFigures(dashboard.events)
         let steps = try await NextSteps(hasGifts: figures.gifts != "0", platform)
-        let view = View(organization: id.description, figures: figures, nextSteps: steps)
+        let books = try await Books(of: id, for: actor.user, platform.services).overview()
+        let view = View(
+            organization: id.description,
+            figures: figures,
+            nextSteps: steps,
+            waiting: try await WaitingWork(of: id, books, for: actor.user, platform).steps,
+            years: YearByMonth.all(books, of: id),
+            regularDonors: try await regularDonors(of: dashboard.events)
+        )
         return .page("organization-dashboard", view, title: "Overview", feed: "/dashboards/\(id)/live")
+    }
+
+    private func regularDonors(of events: [EventFigures]) async throws -> String? {
+        let (count, isComplete) = try await platform.services.database.snapshot()
+            .recurringDonors(of: events.filter { $0.status == .open }.map(\.id), limit: Self.maxRecurringGifts)
+        return count == 0 ? nil : (isComplete ? "" : "At least ") + CountText.of(Int64(count), "donor")
     }
 
     @Sendable private func live(_ call: PageCall) async throws -> PageReply {

@@ -21,7 +21,6 @@ struct NextSteps: Sendable {
         let (profile, home) = (identity.profile, "/organizations/\(identity.id)")
         let snapshot = try await platform.services.database.snapshot()
         async let start = snapshot.startPage(of: identity.id)
-        async let hasCorrections = snapshot.hasPendingCorrections(identity.id)
         let receipts = try await snapshot.receiptSettings(of: identity.id)
         var steps: [Step] = []
         func add(_ text: String, _ reason: String, at path: String, if isMissing: Bool) {
@@ -45,12 +44,6 @@ struct NextSteps: Sendable {
             add("Upload a signature", warning, at: "/receipt-settings#signature", if: isUnsigned)
             add("Enter your new exemption notice", warning, at: "/receipt-settings#exemptionNotice", if: !isUnsigned)
         }
-        add(
-            "Send corrections",
-            "Some people have a wrong receipt, statement or invoice.",
-            at: "/document-corrections",
-            if: try await hasCorrections
-        )
         if receipts?.lacksInvoiceNote == true, platform.services.database.level >= .invoiceDetails {
             add(
                 "Add an invoice note",

@@ -121,7 +121,7 @@ struct GuestListPages: PageGroup {
             hasFilter: filter != GuestFilter(),
             tables: choices.map { SelectOption(value: $0, text: $1, isChosen: $0 == table) },
             parties: GuestListParty.all(page.items, rows),
-            count: DonorsText.count(page.items.count, "guest"),
+            count: DonorsText.count(page.items.count(where: \.isChangeable), "guest"),
             more: call.next(page).map { $0 + "&" + call.form.query(Self.kept) }
         )
         let title = "Guests: " + event.details.name

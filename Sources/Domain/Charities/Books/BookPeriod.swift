@@ -116,6 +116,28 @@ package struct BookPeriod: Sendable {
         return (earlier, own)
     }
 
+    /// - Parameter months: The first days of all months of the period.
+    func totals(ofMonths months: [CalendarDate]) async throws -> [BookTotals] {
+        var all: [BookTotals] = []
+        for month in months {
+            let days = month.daysSince1970..<month.lastOfMonth.daysSince1970 + 1
+            all.append(try await offline?.totals(of: days) ?? BookTotals())
+        }
+        let ends = months.map {
+            calendar.lastCommit(throughDay: $0.lastOfMonth.daysSince1970, upTo: snapshot.timestamp)
+        }
+        for history in ledger {
+            let running = try await history.totals(throughEach: [commits.after] + ends)
+            for index in all.indices { all[index] += running[index + 1] - running[index] }
+        }
+        return all
+    }
+
+    /// Returns the totals of all lines outside the ledger. After an early closing, some are booked in the next month.
+    func allOfflineTotals() async throws -> BookTotals {
+        try await offline?.totals(of: 0..<days.upperBound.daysSince1970 + 2) ?? BookTotals()
+    }
+
     /// Visits entries after a position, in no particular order: at least those at the first `count` positions.
     ///
     /// - Parameter cursor: Empty for the beginning.

@@ -75,6 +75,23 @@ struct LedgerHistory: Sendable {
         return sum
     }
 
+    /// Like ``totals(through:)`` for ascending timestamps. Those that share a segment share its reads.
+    func totals(throughEach ends: [Timestamp]) async throws -> [BookTotals] {
+        var all: [BookTotals] = []
+        while all.count < ends.count, let segment = try await segments(after: ends[all.count], limit: 1).first {
+            let covered = [ends[all.count]] + ends[(all.count + 1)...].prefix { $0 < segment.last }
+            var sums = covered.map { _ in segment.before }
+            if let last = covered.last, segment.first <= last {
+                try await visit([segment], after: .zero, through: last) { posting in
+                    let line = BookLine(posting.entry, at: account)
+                    for index in sums.indices where posting.at <= covered[index] { sums[index].add(line) }
+                }
+            }
+            all += sums
+        }
+        return all + ends[all.count...].map { _ in totals }
+    }
+
     /// Visits the entries of the next few segments of an interval, in no particular order.
     ///
     /// - Parameter count: About how many entries to visit.

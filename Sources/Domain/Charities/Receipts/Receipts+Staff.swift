@@ -9,9 +9,38 @@ internal import KVStore
 
 /// The register as an organization's managers use it. As with its donors, the admin role gives no access.
 extension Receipts {
+    private static let maxSearchScans = 20
+
     /// Returns a page of the register: the series, highest number first, and then the old numbers.
     package func list(of id: OrganizationID, _ page: PageRequest, for user: UserID) async throws -> Page<Receipt> {
         try await snapshot(of: id, for: user).records(under: ReceiptKeys.register(of: id), page).map(\.record)
+    }
+
+    /// Returns the documents whose recipient's name matches. No index has these names, so a page examines a part of
+    /// the register, and may be short or empty and still have a next page.
+    package func list(
+        of id: OrganizationID,
+        issuedTo name: TextSearch,
+        _ page: PageRequest,
+        for user: UserID
+    ) async throws -> Page<Receipt> {
+        let snapshot = try await snapshot(of: id, for: user)
+        var (items, places, after) = ([Receipt](), [[UInt8]](), page.after)
+        for _ in 0..<Self.maxSearchScans {
+            let part = try await snapshot.records(
+                Receipt.self,
+                under: ReceiptKeys.register(of: id),
+                PageRequest(limit: 500, after: after)
+            )
+            for (stored, place) in zip(part.items, part.places) where name.matches(stored.record.recipient.name) {
+                if items.count == page.limit { return Page(items: items, places: places, next: places.last) }
+                items.append(stored.record)
+                places.append(place)
+            }
+            after = part.next
+            if after == nil { break }
+        }
+        return Page(items: items, places: places, next: after)
     }
 
     package func receipt(_ number: ReceiptNumber, of id: OrganizationID, for user: UserID) async throws -> Receipt {

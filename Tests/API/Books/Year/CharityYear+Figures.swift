@@ -112,7 +112,7 @@ extension CharityYear {
                     ]
                 ]
             )
-            if items.sum(\.fee) > 0 { expect(page, shows: [("Received", items.sum(\.gross)), ("Net", net)]) }
+            if items.sum(\.fee) > 0 { expect(page, shows: [("Received online", items.sum(\.gross)), ("Net", net)]) }
         }
     }
 

@@ -50,7 +50,7 @@ extension StatementScene {
     /// - Parameter fund: The heading of the account.
     func expectBalance(of fund: String, _ books: BookedMoney) async throws {
         let page = try await organizerPage("/organize/\(event)/money").text
-        var lines = [fund, "Received", Dollars.exact(books.paid), "Refunded", Dollars.exact(-books.refunded)]
+        var lines = [fund, "Received online", Dollars.exact(books.paid), "Refunded", Dollars.exact(-books.refunded)]
         if books.chargedBack > 0 { lines += ["Disputed with a bank", Dollars.exact(-books.chargedBack)] }
         lines += ["Paid out or on its way $0.00", "Available now", Dollars.exact(books.kept)]
         let expected = lines.joined(separator: " ")

@@ -1,0 +1,50 @@
+internal import APIFrame
+internal import APIPlatform
+
+/// One currency's income in this year and the last, for the partial `year-by-month`.
+struct YearByMonth: Sendable {
+    struct Row: Sendable {
+        let month: String
+        /// The month in the books. Nil, like the amount, if it has not begun.
+        let address: String?
+        let amount: String?
+        /// A percentage of this year's best month.
+        let share: Int
+        let earlier: String
+    }
+
+    let year: String
+    /// Nil if it had no income.
+    let lastYear: String?
+    let rows: [Row]
+    let total: String
+    let earlierTotal: String
+
+    static func all(_ books: BookOverview, of organization: OrganizationID) -> [Self] {
+        Set(books.months.flatMap(\.income).map(\.currency)).sorted().map { Self(books, in: $0, of: organization) }
+    }
+
+    private init(_ books: BookOverview, in currency: Currency, of organization: OrganizationID) {
+        func text(_ amounts: [Int64]) -> String {
+            MoneyText.short(Money(Int64(clamping: amounts.reduce(Int128(0)) { $0 + Int128($1) }), currency))
+        }
+        let amounts = books.months.map { month in month.income.first { $0.currency == currency }?.amount ?? 0 }
+        let (earlier, current) = (Array(amounts[..<12]), Array(amounts[12...]))
+        let hasEarlier = earlier.contains { $0 != 0 }
+        let best = Double(max(1, current.max() ?? 1))
+        year = "\(books.today.year)"
+        lastYear = hasEarlier ? "\(books.today.year - 1)" : nil
+        rows = (hasEarlier ? earlier : current).indices.map { index in
+            let amount = current.dropFirst(index).first
+            let day = books.months[index].firstDay.adding(1, .year)
+            return Row(
+                month: day.monthName,
+                address: amount == nil ? nil : "/organizations/\(organization)/books?from=\(day)",
+                amount: amount.map { text([$0]) },
+                share: Int(Double(max(0, amount ?? 0)) / best * 100),
+                earlier: text([earlier[index]])
+            )
+        }
+        (total, earlierTotal) = (text(current), text(earlier))
+    }
+}
