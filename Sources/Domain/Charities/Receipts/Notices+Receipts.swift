@@ -107,19 +107,19 @@ extension Notices {
         variant: "several",
         [
             .english: .init(
-                "Correction of your receipts from {organization}",
+                "Correction of receipts {others} and {number} from {organization}",
                 "Documents {others} and {number} are no longer valid. Any replacements are attached."
             ),
             .german: .init(
-                "Berichtigung Ihrer Belege von {organization}",
+                "Berichtigung der Belege {others} und {number} von {organization}",
                 "Die Belege {others} und {number} gelten nicht mehr. Falls Sie Ersatz erhalten, liegt er bei."
             ),
             .spanish: .init(
-                "Corrección de sus recibos de {organization}",
+                "Corrección de los recibos {others} y {number} de {organization}",
                 "Los documentos {others} y {number} ya no son válidos. Si hay otros nuevos, van adjuntos."
             ),
             .french: .init(
-                "Correction de vos reçus de {organization}",
+                "Correction des reçus {others} et {number} de {organization}",
                 "Les documents {others} et {number} ne sont plus valables. Ceux qui les remplacent sont joints."
             ),
         ]

@@ -68,12 +68,11 @@ extension Clerk {
         for mail in mails {
             guard let reader = donors.indices.first(where: { Self.email($0) == mail.recipient }) else { continue }
             for file in mail.content.attachedFiles {
-                guard let number = Self.number(in: file.value("Content-Disposition")) else { continue }
+                guard let number = Self.numbers(in: file.value("Content-Disposition")).first else { continue }
                 documents.recipients[number, default: []].insert(reader)
             }
-            if mail.content.value("Gala-Notice")?.hasSuffix("-cancelled") == true,
-                let number = Self.number(in: mail.content.value("Subject"))
-            {
+            guard mail.content.value("Gala-Notice")?.hasSuffix("-cancelled") == true else { continue }
+            for number in Self.numbers(in: mail.content.value("Subject")) {
                 documents.notified[number, default: []].insert(reader)
             }
         }
@@ -95,9 +94,9 @@ extension Clerk {
         }
     }
 
-    private static func number(in text: String?) -> String? {
+    private static func numbers(in text: String?) -> [String] {
         let words = (text ?? "").split { !$0.isLetter && !$0.isNumber }
-        return zip(words, words.dropFirst()).first { $0.0 == "R" || $0.0 == "INV" }.map { "\($0)-\($1)" }
+        return zip(words, words.dropFirst()).filter { $0.0 == "R" || $0.0 == "INV" }.map { "\($0)-\($1)" }
     }
 
     /// Reads the store, because the API takes a request for each document.

@@ -1,0 +1,91 @@
+import Domain
+import HTTPTypes
+import KVStore
+import ModelStore
+import PaymentSandbox
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APIPlatform
+@testable import APITestSupport
+
+@Suite struct MovementMeaningTests {
+    /// Deposits $200 and $30 on 9 March. The first cheque bounces on the next day.
+    private func depositWithBounce(_ scene: TreasurerScene) async throws -> (id: String, gifts: [String]) {
+        let gifts = try await [scene.cheque(20_000), scene.cheque(3_000)]
+        let id = try await scene.deposit(gifts).json["id"].plain
+        try await scene.create(scene.uri + "/offline-payments/\(gifts[0])/bounce", #"{"date": "2031-03-10"}"#)
+        return (id, gifts)
+    }
+
+    @Test func aCorrectedDepositKeepsItsBouncedCheque() async throws {
+        try await TreasurerScene.run { scene in
+            let (id, gifts) = try await depositWithBounce(scene)
+            let (browser, forgotten) = (try await scene.browser(), try await scene.cheque(500))
+            let path = "/organizations/\(scene.organization)/books/deposits/\(id)/correct"
+            var form = try await browser.open(path).form()
+            try await browser.send(form, ["date": "2031-03-11"]).text.expect(has: "when one of its cheques bounced")
+            try await browser.send(form, ["date": "2031-03-07"]).text.expect(
+                has: "Deposit of 7 March",
+                "Paid in $230.00",
+                "Bounced on 10 March"
+            )
+
+            try await scene.close("2031-03", early: true)
+            let closed = try await scene.everything(TreasurerScene.march)
+            form = try await browser.open(path).form()
+            form.fields["gift-\(gifts[1])"] = nil
+            try await browser.send(form, ["gift-\(forgotten)": "yes"]).text.expect(has: "Paid in $205.00")
+            expect(try await scene.items("/undeposited-gifts").map { $0["id"].plain } == [gifts[1]])
+            expect(try await scene.everything(TreasurerScene.march) == closed)
+        }
+    }
+
+    @Test(arguments: [6, 7] as [FeatureLevel])
+    func aBounceHasItsOwnRowUnlessAnEarlierReleaseClosedTheMonth(level: FeatureLevel) async throws {
+        try await TreasurerScene.run { scene in
+            _ = try await depositWithBounce(scene)
+            scene.server.backend.level = level
+            try await scene.close("2031-03", early: true)
+            scene.server.backend.level = .newest
+            let page = try await scene.browser().open(
+                "/organizations/\(scene.organization)/books?" + TreasurerScene.march
+            )
+            page.text.expect(
+                has: level == 6 ? "Deposits $30.00 Total" : "Deposits $230.00 Deposits, bounced or corrected"
+            )
+        }
+    }
+
+    @Test(arguments: [6, 7] as [FeatureLevel])
+    func giftAidFollowsItsGiftsUnlessAnEarlierReleaseClaimedIt(level: FeatureLevel) async throws {
+        try await GiftAidScene.run { scene, world in
+            func giftAid(_ month: String) async throws -> [String] {
+                try await world.get(world.uri + "/books.csv?from=2026-\(month)-01").columns(
+                    "Debit",
+                    "Credit",
+                    "Cause",
+                    "Amount"
+                )
+                .filter { $0.contains("giftAid") }.map { "\($0[2]) \($0[0] == "giftAid" ? "-" : "")\($0[3])" }
+            }
+            let cause = #"{"name": "Oars", "currency": "GBP", "organizationId": "\#(world.organization)"}"#
+            let oars = try await world.create("/v1/events", cause)
+            try await scene.declare(scene.cheque(40_002).donor)
+            let gift = try await scene.cheque(10_002).gift
+            try await scene.post("/offline-payments/\(gift)/correct", #"{"eventId": "\#(oars)"}"#)
+            world.server.backend.level = level
+            try await scene.claim()
+            world.server.backend.level = .newest
+            try await scene.post("/closed-months", #"{"month": "2026-06", "early": true}"#)
+            expect(try await world.put("/gift-aid/claims/1/payment", #"{"date": "2026-06-10"}"#).status == 200)
+            expect(try await giftAid("06") == (level == 6 ? [" 125.01"] : ["Boats 100.01", "Oars 25.00"]))
+
+            try await scene.post("/offline-payments/\(gift)/correct", #"{"amount": 6002}"#)
+            try await scene.cheque(8_000)
+            try await scene.claim()
+            expect(try await giftAid("07") == ["Boats 20.00", level == 6 ? " -10.00" : "Oars -10.00"])
+        }
+    }
+}
