@@ -15,6 +15,9 @@ extension Clerk {
     /// The others get letters.
     static func email(_ person: Int) -> String? { person.isMultiple(of: 2) ? "person\(person)@example.org" : nil }
 
+    /// Another donor has this person's name, and never gives.
+    static let namesake = 2
+
     static func address(_ person: Int) -> String { "\(person + 1) Mill Lane" }
 
     static func paysTax(_ person: Int) -> Bool { person != 3 }

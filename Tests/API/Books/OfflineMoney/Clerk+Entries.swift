@@ -20,7 +20,6 @@ extension Clerk {
     }
 
     func catchUp() async throws {
-        try await reviseDecisions()
         try await enterDeposits()
         try await settle(dice.shuffled(backlog))
         try await removeDuplicates()

@@ -120,7 +120,9 @@ extension Clerk {
         compare(
             "donors",
             try await items("/donors").map { [$0["donor"]["name"].plain, Int($0["given"][0].plain) ?? 0] },
-            donors.indices.filter { donors[$0].id != nil }.map { [donors[$0].name, gifts(of: $0).map(\.kept).total] }
+            donors.indices.filter { donors[$0].id != nil }.map {
+                [donors[$0].name, gifts(of: $0).map(\.kept).total] as Row
+            } + [[ModelCharity.names[Self.namesake], 0]]
         )
     }
 

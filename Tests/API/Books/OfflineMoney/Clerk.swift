@@ -8,7 +8,8 @@ import Testing
 @testable import APIPlatform
 @testable import APITestSupport
 
-/// Keeps the books of a ``ModelCharity`` through the API: late, wrongly or twice, and in the end correctly.
+/// Keeps the books of a ``ModelCharity`` through the API and the page Bank: late, wrongly or twice, and in the end
+/// correctly.
 ///
 ///     ModelCharity ──▶ entries: what the clerk has typed ──▶ Gala ──▶ mail and letters
 ///          └──────────────────── compared at the end ────────┴────────────┘
@@ -53,6 +54,7 @@ final class Clerk {
     let dice: Dice
     /// A British charity claims Gift Aid, and an American one issues tax receipts.
     let isBritish: Bool
+    let layout: BankLayout
     let firstDay: CalendarDate
     var charity: ModelCharity
 
@@ -70,7 +72,7 @@ final class Clerk {
     var closedBooks: [String: String] = [:]
     var differences: [String] = []
     /// Every write, for the report of a failure.
-    private(set) var log: [String] = []
+    var log: [String] = []
     private var roof = ""
 
     var today: CalendarDate { charity.today }
@@ -79,6 +81,7 @@ final class Clerk {
         self.world = world
         dice = Dice(seed: seed)
         isBritish = seed.isMultiple(of: 2)
+        layout = BankLayout.allCases[Int(seed / 2) % BankLayout.allCases.count]
         firstDay = try #require(CalendarDate("2030-11-01"))
         firstOpenDay = firstDay
         charity = ModelCharity(today: firstDay.adding(days: 24))
@@ -86,22 +89,40 @@ final class Clerk {
 
     /// Runs from the end of November into the next year.
     func run() async throws {
+        try await begin()
+        try await perform(Action.allCases)
+        if dice.oneIn(2) { try await reconcile(charity.statement.indices) }
+        try await catchUp()
+        if dice.oneIn(3) { charity.overpayInvoice(dice) }
+        charity.payBankCharge(on: today)
+        try await reconcile(charity.statement.indices)
+        try await catchUp()
+        try await finishReconciling()
+        try await runYearEnd()
+        try await compareFigures()
+        try await compareDocuments()
+    }
+
+    func begin() async throws {
         try await world.advance(to: "\(today)T15:00:00Z")
         try await world.choose(country: isBritish ? "GB" : "US")
         roof = try await createEvent("Roof")
         try await openDinner()
-        for action in dice.shuffled(Action.allCases.flatMap { repeatElement($0, count: $0.weight) }) {
+        try await send(
+            .post,
+            "/contacts",
+            ["name": ModelCharity.names[Self.namesake], "email": "namesake@example.org"]
+        )
+        charity.payBankCharge(on: firstDay)
+    }
+
+    /// Performs each action as often as its weight says, in a random order.
+    func perform(_ actions: [Action]) async throws {
+        for action in dice.shuffled(actions.flatMap { repeatElement($0, count: $0.weight) }) {
             pass(days: dice.number(in: 0...3))
             try await perform(action)
             if dice.oneIn(8) { try await runJobs() }
         }
-        try await catchUp()
-        if dice.oneIn(3) { charity.overpayInvoice(dice) }
-        try await importStatement(charity.statement.indices)
-        try await catchUp()
-        try await runYearEnd()
-        try await compareFigures()
-        try await compareDocuments()
     }
 
     private func perform(_ action: Action) async throws {
@@ -119,8 +140,8 @@ final class Clerk {
         case .cancellation: try await cancelSomething()
         case .entry: try await workOnBacklog()
         case .secondEntry: try await enterAgain()
-        case .statement: try await importSomeLines()
-        case .undo: try await undoImport()
+        case .statement: try await reconcileSomeLines()
+        case .undo: try await undoStatement()
         case .closing: try await closeMonth()
         case .donorDetails: try await completeDonors()
         case .renaming: try await renameDonor()

@@ -5,13 +5,14 @@ import Domain
 /// The movements of money. Each does nothing if it has no subject.
 extension ModelCharity {
     mutating func receiveGift(_ dice: Dice) {
-        if dice.oneIn(5), let earlier = dice.pick(payments.filter { $0.purpose == .gift(.roof) }) {
+        if dice.oneIn(3), let earlier = dice.pick(payments.filter { $0.purpose == .gift(.roof) }) {
             // A standing order, or an equal gift on the same day.
             return receive(earlier.amount, from: earlier.payer, for: earlier.purpose, by: earlier.method)
         }
         let payer = dice.number(in: 0...Self.otherDonors.upperBound)
         let cause: Cause = dice.oneIn(4) ? .dinner : .roof
-        receive(dice.number(in: 2_000...30_000), from: payer, for: .gift(cause), by: Self.method(dice))
+        let amount = dice.oneIn(2) ? 5_000 * dice.number(in: 1...2) : dice.number(in: 2_000...30_000)
+        receive(amount, from: payer, for: .gift(cause), by: Self.method(dice))
     }
 
     mutating func payOrder(_ dice: Dice) {
@@ -38,7 +39,7 @@ extension ModelCharity {
     mutating func receive(_ amount: Int, from payer: Int, for purpose: Purpose, by method: Method) {
         let payment = Payment(payer: payer, purpose: purpose, amount: amount, day: today, method: method)
         book(amount, debit: method == .transfer ? "bank" : "undeposited", credit: Self.income(of: payment))
-        if method == .transfer { addLine(amount, Self.names[payer], .transfer(payment: payments.count)) }
+        if method == .transfer { addLine(amount, Self.accountHolders[payer], .transfer(payment: payments.count)) }
         payments.append(payment)
     }
 
@@ -57,7 +58,7 @@ extension ModelCharity {
         else { return }
         payments[index].bouncedOn = today
         book(payments[index].amount, debit: Self.income(of: payments[index]), credit: "bank")
-        addLine(-payments[index].amount, "Clearing House")
+        addLine(-payments[index].amount, "Unpaid cheque", .bounce(payment: index))
     }
 
     mutating func refund(_ dice: Dice) {
@@ -73,19 +74,29 @@ extension ModelCharity {
         }
         payments[index].refunds.append(refund)
         book(amount, debit: "refunds", credit: isFromHand ? "undeposited" : "bank")
-        if !isFromHand { addLine(-amount, Self.names[payment.payer]) }
+        if !isFromHand {
+            addLine(
+                -amount,
+                Self.accountHolders[payment.payer],
+                .refund(payment: index, position: payment.refunds.count)
+            )
+        }
     }
 
     /// Such money is on the statement, and not in Gala's books.
     mutating func moveOtherMoney(_ dice: Dice) {
-        let amount = dice.number(in: 100...1_900)
+        let amount = dice.oneIn(2) ? 5_000 : dice.number(in: 100...1_900)
         if dice.oneIn(2) { addLine(amount, "Otter Chess Club") } else { addLine(-amount, "Valley Water") }
+    }
+
+    mutating func payBankCharge(on day: CalendarDate) {
+        statement.append(BankLine(day: day, name: "Account charge", amount: -500))
     }
 
     /// - Parameter tax: Negative if the charity repays more than it claims.
     mutating func settleGiftAid(_ tax: Int) {
         book(tax, debit: "bank", credit: "giftAid")
-        addLine(tax, "HMRC Charities")
+        addLine(tax, "HMRC Charities", .giftAid)
     }
 
     private mutating func book(_ amount: Int, debit: String, credit: String) {

@@ -65,6 +65,9 @@ struct ModelCharity {
         enum Subject: Equatable {
             case transfer(payment: Int)
             case deposit(Int)
+            case bounce(payment: Int)
+            case refund(payment: Int, position: Int)
+            case giftAid
             case other
         }
 
@@ -75,8 +78,10 @@ struct ModelCharity {
         var subject = Subject.other
     }
 
-    /// As the bank has them. Everybody gives, and the guests also order seats and make promises.
+    /// Everybody gives, and the guests also order seats and make promises.
     static let names = ["Priya Nair", "Hugh Dalton", "Ada Alder", "Ben Birch", "Tom Reed"]
+    /// Tom pays from another's account, which some banks print like Ada's.
+    static let accountHolders = Array(names.dropLast()) + ["Alan Alder"]
     static let (guests, otherDonors) = (0...1, 2...4)
     static let (seatPrice, seatValue, discount) = (40_000, 6_000, 5_000)
 

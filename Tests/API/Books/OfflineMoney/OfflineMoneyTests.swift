@@ -4,13 +4,22 @@ import Testing
 @testable import APITestSupport
 
 @Suite struct OfflineMoneyTests {
-    /// Each of the short run's seeds has found a fault.
-    private static let seeds = TestTier.seeds("MONEY_SEEDS", short: "11,20,65,79,152,204,373,414", long: "1..500")
+    /// The short run has each bank's layout, and both countries.
+    private static let seeds = TestTier.seeds("MONEY_SEEDS", short: "1,2,5,6,11,20", long: "1..500")
 
     @Test(.serialized, arguments: seeds) func booksDuesAndDocumentsAgreeWithTheModel(seed: UInt64) async throws {
+        try await check(seed) { try await $0.run() }
+    }
+
+    @Test(.serialized, arguments: seeds) func unreadPreselectionsHideNoDifferenceFromTheBank(seed: UInt64) async throws
+    {
+        try await check(seed) { try await $0.runHastily() }
+    }
+
+    private func check(_ seed: UInt64, _ work: @Sendable (Clerk) async throws -> Void) async throws {
         try await CharityWorld.runWithRegister { world in
             let clerk = try Clerk(world, seed: seed)
-            do { try await clerk.run() } catch { clerk.differences.append("\(error)") }
+            do { try await work(clerk) } catch { clerk.differences.append("\(error)") }
             if clerk.differences.isEmpty { return }
             let report = clerk.differences.map { "MONEY_SEEDS=\(seed): \($0)" } + clerk.log
             Issue.record("\(report.joined(separator: "\n"))")
