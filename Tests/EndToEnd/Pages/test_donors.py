@@ -177,3 +177,26 @@ def test_a_treasurer_thanks_the_donors(scene):
         tess.navigate("Messages")
         tess.sees("The well is dug", "1 recipient")
         scene.inspect(tess, "organizer-messages")
+
+
+def test_a_gift_goes_to_a_suggested_donor(scene):
+    treasurer, organization, _ = charity(scene, "suggesting")
+    api = f"/v1/organizations/{organization}"
+    treasurer.post(f"{api}/contacts", {"name": "Ada Alder", "email": "other@example.org"})
+    ada = treasurer.post(f"{api}/contacts", {"name": "Ada Alder", "email": "ada@example.org"})["id"]
+    label = "Ada Alder (ada@example.org)"
+    with scene.visitor(treasurer, width=PHONE) as tess:
+        tess.go(f"/organizations/{organization}/offline-gifts/new")
+        tess.fill("Amount", "400")
+        tess.fill("Name", "Ada Alder")
+        tess.press("Record the gift")
+        tess.sees("Is it one of these donors?", label)
+        scene.inspect(tess, "offline-gift-similar-donor")
+
+        tess.fill("Name", "ald")
+        tess.page.locator(f'datalist option[value="{label}"]').wait_for(state="attached")
+        tess.fill("Name", label)
+        assert not tess.page.locator("#email").is_visible(), "the form asks for a known donor's address"
+        tess.press("Record the gift")
+        tess.sees("The gift is recorded")
+    assert [gift["donor"]["id"] for gift in treasurer.get(f"{api}/gifts")["items"]] == [ada]
