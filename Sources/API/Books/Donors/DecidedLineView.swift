@@ -9,14 +9,16 @@ struct DecidedLineView: Sendable {
     let what: String
     let state: String
     let mayBeDuplicate: Bool
+    let donor: DonorField
     let isOpen: Bool
     let canReopen: Bool
     let needsFile: Bool
     /// Each value is a decision, followed by the kind and the id of its target if it needs one.
     let options: [SelectOption]
 
-    /// - Parameter isInTable: Whether the line is a statement's, which only the page Bank decides.
-    init(_ decided: DecidedLine, isInTable: Bool) {
+    init(_ decided: DecidedLine, in file: GiftImport, _ form: Form) {
+        // Only the page Bank decides a statement's lines.
+        let isInTable = file.isStatement
         let (decision, money) = (decided.decision, decided.decision.money)
         (upload, line) = (decided.appearance.upload.description, "\(decided.appearance.line)")
         let amount = (money.amount < 0 ? "−" : "") + MoneyText.short(Money(abs(money.amount), money.currency))
@@ -32,6 +34,7 @@ struct DecidedLineView: Sendable {
             separator: " · "
         )
         mayBeDuplicate = decided.mayBeDuplicate
+        donor = DonorField("donor-" + line, label: "For a gift, another donor", of: file.organization, in: form)
         isOpen = decision.kind == .open
         canReopen = isInTable && !isOpen && decision.kind.isFinal
         // Only the file has the donor of a row that was left out.

@@ -25,7 +25,7 @@ struct LineDecisionPages: PageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let upload = try await call.giftImport(imports).record
         let page = try await imports.decisions(of: upload.id, call.page(limit: 50), for: call.user())
-        let lines = page.items.map { DecidedLineView($0, isInTable: upload.isStatement) }
+        let lines = page.items.map { DecidedLineView($0, in: upload, call.form) }
         let view = ListView(lines: lines, more: call.next(page), back: upload.pagePath)
         return .page("line-decisions", view, title: "Decisions about lines")
     }
@@ -47,11 +47,10 @@ struct LineDecisionPages: PageGroup {
         let words = (form.text("decision") ?? "").split(separator: " ").map { String($0) }
         let kind = LineDecision.Kind.allCases.first { $0.name == words.first }
         if kind == nil { form.refuse("decision", "Decision", "Choose what the line is.") }
-        let name = form.optional("name", "Donor", .text(1...ContactDetails.nameCharacters))
         var decision = GiftImports.NewDecision(
             kind ?? .ignored,
             target: words.last.flatMap { UInt64($0) },
-            donor: name.map { DonorChoice(id: nil, name: $0) }
+            donor: form.donor("donor-" + (form.text("line") ?? ""))
         )
         decision.targetKind = MoneyReference.Kind.allCases.first { $0.isDue && words.contains($0.name) }
         return decision
