@@ -3,6 +3,9 @@ internal import KVStore
 
 /// The donor of a payer's latest line. It is read from that line's gift, so it follows merges, undos and erasures.
 struct KnownPayer {
+    /// If the latest lines belong to several donors, namesakes share the text, and the payer is unknown.
+    fileprivate static let linesCompared = 3
+
     let donor: DonorID
     /// False if staff have since moved the gift to this donor, which may have been an exception.
     let isConfirmed: Bool
@@ -13,18 +16,23 @@ extension Snapshot {
     func knownPayers(_ payers: [UInt64], of organization: OrganizationID) async throws -> [UInt64: KnownPayer] {
         if payers.isEmpty { return [:] }
         let lists = Set(payers).sorted().map { DecisionKeys.lines(from: $0, of: organization) }
-        let latest = try await decisions(under: lists, limit: 1, of: organization).compactMap(\.first)
+        let recent = try await decisions(under: lists, limit: KnownPayer.linesCompared, of: organization)
+        let latest = Array(recent.joined())
         let contacts = try await offlineGifts(withIDs: latest.compactMap(\.offlineGift), of: organization).map {
             $0?.contact
         }
         let reader = DonorReader(of: organization, in: self)
         try await reader.load(contacts.compactMap(\.self))
         var known: [UInt64: KnownPayer] = [:]
-        for case (let decision, let donor?) in zip(latest, contacts) where reader.donor(donor)?.name != nil {
-            if let payer = decision.payer {
+        var shared: Set<UInt64> = []
+        for case (let decision, let donor?) in zip(latest, contacts) {
+            guard let payer = decision.payer else { continue }
+            guard let newest = known[payer] else {
                 known[payer] = KnownPayer(donor: donor, isConfirmed: donor == decision.donor)
+                continue
             }
+            if newest.isConfirmed, reader.donor(newest.donor)?.id != reader.donor(donor)?.id { shared.insert(payer) }
         }
-        return known
+        return known.filter { !shared.contains($0) && reader.donor($1.donor)?.name != nil }
     }
 }

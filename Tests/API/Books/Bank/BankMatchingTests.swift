@@ -1,0 +1,206 @@
+import HTTPTypes
+import TestAssertions
+import Testing
+
+@testable import APITestSupport
+
+@Suite struct BankMatchingTests {
+    @Test(arguments: ["bounced", "deposited", "card"])
+    func aTransferIsNotTakenForAChequeOrACardGift(other: String) async throws {
+        try await TreasurerScene.run { scene in
+            if other == "card" {
+                try await scene.give(20_000)
+            } else {
+                let cheque = try await scene.cheque(20_000)
+                _ = try await scene.deposit([cheque, scene.cheque(3_000)], on: "2031-03-06")
+                let bounce = scene.uri + "/offline-payments/\(cheque)/bounce"
+                if other == "bounced" { try await scene.create(bounce, #"{"date": "2031-03-07"}"#) }
+            }
+            let name = try #require(try await scene.items("/donors").first?["name"].string)
+            let rows = ["2031-03-09,\(name),,200.00,,200.00"]
+            expect(try await scene.bankTable(with: rows).rows.map(\.decision) == [""])
+            let upload = try await scene.previewStatement(rows)
+            try await scene.json(.patch, upload, #"{"bank": true, "acceptProposals": true}"#)
+            try await scene.create(upload + "/confirm")
+            expect(try await scene.json(.get, upload)["progress"]["booked"].int == 1)
+            expect(try await scene.bankTable().rows.isEmpty)
+        }
+    }
+
+    @Test func oneTransferMatchesATableAndAGift() async throws {
+        try await TreasurerScene.run { scene in
+            let order = try await scene.invoiceTable(to: "Ada Alder")
+            let payment = #"{"amount": 250000, "method": "transfer", "date": "2031-03-05"}"#
+            try await scene.create("/v1/reservations/\(order)/offline-payment", payment)
+            try await scene.recordTransfer(50_000, from: "Ada Alder")
+            var table = try await scene.bankTable(with: ["2031-03-05,Ada Alder,,3000.00,,3000.00"])
+            try await table.confirm()
+            #expect(table.isReconciled)
+            expect(try await scene.bankBalance() == 300_000)
+        }
+    }
+
+    @Test func aDistantRecordMatchesAndAMistypedOneRemains() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.recordTransfer(4_000, from: "Ada Alder", on: "2031-02-24")
+            let wrong = try await scene.recordTransfer(52_000, from: "Tom Shaw").gift
+            var table = try await scene.bankTable(with: [
+                "2031-03-02,Ada Alder,,40.00,,40.00", "2031-03-06,Tom Shaw,,250.00,,290.00",
+            ])
+            try await table.confirm()
+            #expect(table.rows.count == 1 && table.unexplained.count == 1)
+            try await table.decideFirst(as: "Recorded")
+            table.page.text.expect(has: "correct it first")
+            try await scene.create(scene.uri + "/offline-payments/\(wrong)/correct", #"{"amount": 25000}"#)
+            try await table.reload()
+            try await table.confirm()
+            #expect(table.isReconciled)
+            try await scene.void(wrong)
+            try await table.reload()
+            #expect(table.outdated.count == 1)
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func chequesThatAreListedSinglyReachTheBankOnce(isDeposited: Bool) async throws {
+        try await TreasurerScene.run { scene in
+            let cheques = try await [scene.cheque(10_000, on: "2031-02-20"), scene.cheque(20_000, on: "2031-02-20")]
+            if isDeposited { _ = try await scene.deposit(cheques, on: "2031-03-04") }
+            var table = try await scene.bankTable(with: [
+                "2031-03-04,CHEQUE,No. 10000,100.00,,100.00", "2031-03-04,CHEQUE,No. 20000,200.00,,300.00",
+            ])
+            try await table.confirm()
+            #expect(table.isReconciled)
+            expect(try await scene.bankBalance() == 30_000)
+        }
+    }
+
+    @Test func twoLinesCannotTakeOneMovement() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.recordTransfer(4_000, from: "Ada Alder")
+            var table = try await scene.bankTable(with: [
+                "2031-03-05,Ada Alder,,40.00,,40.00", "2031-03-06,Ada Alder,,40.00,,80.00",
+            ])
+            #expect(table.rows.map(\.decision) == ["", ""])
+            for row in table.rows { try table.choose("Recorded", for: row) }
+            try await table.confirm()
+            #expect(table.page.status == 422 && table.rows.count == 1)
+        }
+    }
+
+    @Test func eachMovementOfAFileIsBookedAndUndone() async throws {
+        try await TreasurerScene.run { scene in
+            for amount in [3_000, 20_000] { try await scene.cheque(amount, on: "2031-02-02") }
+            let before = try await scene.validGifts()
+            let rows = [
+                "2031-02-04,COUNTER CREDIT,,230.00,,230.00", "2031-02-05,Tom Shaw,,60.00,,290.00",
+                "2031-03-03,UNPAID CHEQUE,No. 20000,,200.00,90.00", "2031-03-04,Tom Shaw,,,60.00,30.00",
+            ]
+            var table = try await scene.bankTable(with: rows)
+            try await table.decideFirst(as: "Deposit of")
+            try await table.decideFirst(as: "A new gift")
+            expect(try await scene.bankBalance() == 9_000)
+            try await table.confirm()
+            #expect(table.isReconciled)
+            expect(try await scene.bankBalance() == 3_000)
+
+            let again = try await scene.previewStatement(rows)
+            try await scene.expectNoEffect(of: again)
+            try await scene.undoStatement(again)
+            expect(try await scene.undoStatement(scene.firstImport()) == [])
+            expect(try await scene.bankBalance() == 0)
+            expect(try await scene.validGifts() == before)
+            expect(try await scene.bankTable(with: rows).rows.count == 4)
+        }
+    }
+
+    @Test(arguments: ["Ada Alder,", "Rita Vance,Hall hire inv 1"])
+    func anotherPayerIsOfferedTheInvoiceWithoutPreselection(text: String) async throws {
+        try await TreasurerScene.run { scene in
+            let order = try await scene.invoiceTable(to: "Ben Alder")
+            var table = try await scene.bankTable(with: ["2031-03-10,\(text),2500.00,,2500.00"])
+            #expect(table.rows.map(\.decision) == [""])
+            try await table.decideFirst(as: "Pays")
+            expect(try await scene.json(.get, "/v1/reservations/\(order)/sale")["due"]["amount"].int == 0)
+        }
+    }
+
+    @Test func oneTransferPaysTwoInvoicesUntilItIsReopened() async throws {
+        try await TreasurerScene.run { scene in
+            for name in ["Ada Alder", "Ben Birch"] { try await scene.invoiceTable(to: name) }
+            var table = try await scene.bankTable(with: ["2031-03-10,Acme Ltd,INV-000001 INV-000002,5000.00,,5000.00"])
+            try await table.confirm()
+            #expect(table.isReconciled)
+            expect(try await scene.bankBalance() == 500_000)
+            for _ in 1...2 {
+                try await scene.json(.put, scene.firstImport() + "/decisions/2", #"{"decision": "open"}"#)
+            }
+            expect(try await scene.bankBalance() == 0)
+            expect(try await scene.bankTable().rows.map(\.decision) == [""])
+        }
+    }
+
+    @Test func aPayoutIsMatchedByItsReference() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.give(20_000)
+            try await scene.payOut(15_000, reference: "PO-4711")
+            var table = try await scene.bankTable(with: ["2031-03-10,Gala,PO-4711,150.00,,150.00"])
+            #expect(table.unexplained.count == 1)
+            try await table.confirm()
+            #expect(table.isReconciled)
+        }
+    }
+
+    @Test func linesPayAClaimAndAnOrderWithALink() async throws {
+        try await GiftAidScene.run { scene, world in
+            try await scene.declare(scene.cheque(120_00).donor)
+            try await scene.claim()
+            let event = "/v1/events/\(scene.event)"
+            let type = try await world.create(event + "/ticket-types", #"{"name": "Seat", "price": 8000}"#)
+            let body =
+                #"{"ticketTypeId": "\#(type)", "name": "Ben Birch", "email": "ben@example.org", "payment": "link"}"#
+            _ = try await world.create(event + "/staff-orders", body)
+            var table = try await BankTable(world.browser(world.owner), organization: world.organization)
+            try await table.upload(
+                "Date,Name,Amount\n2026-06-10,HMRC CHARITIES,30.00\n2026-06-10,Ben Birch,80.00",
+                to: scene.event
+            )
+            try await table.confirm()
+            #expect(table.isReconciled)
+            let accounts = try await world.get(world.uri + "/books").json["accounts"].elements
+            #expect(accounts.first { $0["account"].string == "bank" }?["closing"].int == 110_00)
+        }
+    }
+}
+
+extension BankTable {
+    fileprivate var isReconciled: Bool { rows.isEmpty && unexplained.isEmpty && outdated.isEmpty }
+
+    fileprivate mutating func choose(_ prefix: String, for row: Row) throws {
+        let option = try #require(row.options.first { $0.text.hasPrefix(prefix) })
+        set("decision", of: row, to: option.value)
+    }
+
+    /// The other rows keep their preselections.
+    fileprivate mutating func decideFirst(as prefix: String) async throws {
+        try choose(prefix, for: #require(rows.first))
+        try await confirm()
+    }
+}
+
+extension TreasurerScene {
+    @discardableResult fileprivate func invoiceTable(to name: String) async throws -> String {
+        let type = try await create("/v1/events/\(event)/ticket-types", #"{"name": "For \#(name)", "price": 250000}"#)
+        let body = #"{"ticketTypeId": "\#(type)", "name": "\#(name)", "payment": "invoice", "address": "1 Works Road"}"#
+        return try await create("/v1/events/\(event)/staff-orders", body)
+    }
+
+    fileprivate func bankBalance() async throws -> Int {
+        let accounts = try await get("/books?from=2031-01-01&to=2031-12-31").json["accounts"].elements
+        return accounts.first { $0["account"].string == "bank" }?["closing"].int ?? 0
+    }
+
+    fileprivate func firstImport() async throws -> String {
+        try await "/v1/imports/" + (items("/imports").last?["id"].string ?? "")
+    }
+}
