@@ -88,6 +88,18 @@ import Testing
         }
     }
 
+    @Test func aRepeatedFormSucceedsAndAColleaguesOtherDecisionIsRefused() async throws {
+        try await TreasurerScene.run { scene in
+            let shown = try await scene.bankTable(with: ["2031-03-05,Ada Alder,,40.00,,40.00"])
+            for (decision, status) in [("A new gift", 200), ("A new gift", 200), ("Not for", 422)] {
+                var table = shown
+                try await table.decideFirst(as: decision)
+                #expect(table.page.status == status)
+            }
+            expect(try await scene.validGifts() == ["Ada Alder 4000"])
+        }
+    }
+
     @Test func eachMovementOfAFileIsBookedAndUndone() async throws {
         try await TreasurerScene.run { scene in
             for amount in [3_000, 20_000] { try await scene.cheque(amount, on: "2031-02-02") }

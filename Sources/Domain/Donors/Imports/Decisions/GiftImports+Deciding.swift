@@ -181,7 +181,7 @@ extension GiftImports {
 extension LineDecision {
     fileprivate mutating func reset(to new: Kind) {
         (kind, gift, target, order, donor) = (new, nil, nil, nil, nil)
-        (parts, text, answeredAt, isRemembered) = ([], nil, nil, false)
+        (parts, text, answer, answeredAt, isRemembered) = ([], nil, nil, nil, false)
     }
 }
 

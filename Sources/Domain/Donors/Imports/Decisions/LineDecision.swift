@@ -73,6 +73,8 @@ package struct LineDecision: Record, Hashable {
     /// The timestamp at which staff have said whether to remember the decision for the payer.
     var answeredAt: UInt64?
     var isRemembered = false
+    /// The ``LineAnswer/fingerprint`` of its parts.
+    var answer: UInt64?
     package var unknownFields = UnknownFields()
 
     /// The offline gift that represents the whole line.
@@ -146,6 +148,7 @@ package struct LineDecision: Record, Hashable {
         standingOrder = try reader.number(ifPresent: 19)
         answeredAt = try reader.number(ifPresent: 20)
         isRemembered = try reader.flag(ifPresent: 21) ?? false
+        answer = try reader.number(ifPresent: 22)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -170,5 +173,6 @@ package struct LineDecision: Record, Hashable {
         writer.number(19, standingOrder)
         writer.number(20, answeredAt)
         writer.flag(21, isRemembered ? true : nil)
+        writer.number(22, answer)
     }
 }

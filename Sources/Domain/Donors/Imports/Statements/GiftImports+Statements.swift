@@ -20,7 +20,6 @@ package struct BankRemainders: Sendable {
 
 /// Reads bank statements. Confirming one only stores its new lines, and staff then decide each of them.
 extension GiftImports {
-    private static let maxOptions = 12
     private static let maxRemainingLines = 20_000
     /// Without a period, the remainders go back this far from the latest line.
     private static let maxRemainingDays = 731
@@ -70,13 +69,12 @@ extension GiftImports {
             row.suggest(donors, remembered[line.id], book)
             return row
         }
-        Preselection(days: statements.days).apply(to: &rows)
-        for (index, row) in rows.enumerated() {
-            let chosen = row.options.dropFirst(Self.maxOptions).filter {
-                $0.fits && row.preselection?.options == [$0.id]
-            }
-            rows[index].options = chosen + row.options.prefix(Self.maxOptions)
+        var preselection = Preselection(days: statements.days)
+        if page.after != nil || found.next != nil {
+            preselection.pageDays = lines[0].date...lines[lines.count - 1].date
         }
+        preselection.apply(to: &rows)
+        for index in rows.indices { rows[index].shortenOptions() }
         return Page(items: rows, places: found.places, next: found.next)
     }
 
@@ -110,6 +108,17 @@ extension GiftImports {
 }
 
 extension StatementRow {
+    private static let maxOptions = 12
+
+    /// Dues have their own share, because an old invoice ranks below every recent movement.
+    fileprivate mutating func shortenOptions() {
+        let useful = options.filter { $0.evidence < .nothing || abs($0.amount) <= abs(money.amount) }
+        let rest = useful.dropFirst(Self.maxOptions).filter {
+            $0.action == .pay || $0.fits && preselection?.options == [$0.id]
+        }
+        options = Array(useful.prefix(Self.maxOptions)) + rest.prefix(Self.maxOptions)
+    }
+
     fileprivate mutating func suggest(_ donors: [Donor], _ answer: LineAnswer.Rest?, _ book: BankBook) {
         (remembered, hasNamesakes) = (answer, donors.count > 1)
         if case .gift(let known, let event) = answer {

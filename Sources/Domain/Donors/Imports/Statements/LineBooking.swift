@@ -21,8 +21,8 @@ extension GiftImports {
         let remembered = try await snapshot.rememberedAnswers(for: open, of: organization)
         var refusals: [LineID: String] = [:]
         for (id, answer) in answers {
-            guard let line = stored[id], line.kind == .open else { continue }
             do {
+                guard let line = try answer.pendingLine(stored[id]) else { continue }
                 var booking = try LineBooking(line, answer, finder, by: user, context)
                 booking.wasRemembered = remembered[id] != nil
                 _ = try await context.database.transact { [booking] in try await booking.write(in: $0) }
@@ -38,6 +38,16 @@ extension GiftImports {
             "/name": "donor", "/donorId": "donor", "/eventId": "cause", "/date": "day", "/amount": "amount",
         ]
         return "The \(subjects[error.pointer] ?? "payment") \(error.detail)."
+    }
+}
+
+extension LineAnswer {
+    /// Returns nil if the line already has this answer.
+    fileprivate func pendingLine(_ stored: LineDecision?) throws -> LineDecision? {
+        if stored?.kind == .open { return stored }
+        if stored?.answer == fingerprint { return nil }
+        let detail = "Somebody has decided this line differently, or undone its statement. Your choice was not saved."
+        throw DomainError(.conflict, "illegal-transition", detail)
     }
 }
 
@@ -117,7 +127,7 @@ private struct LineBooking {
         try await txn.requireNoImport(of: organization)
         let book = try await DonorBook(of: organization, in: txn, context)
         let snapshot = book.reader.snapshot
-        guard let old = try await snapshot.decisions([line.id], of: organization)[line.id], old.kind == .open,
+        guard let old = try answer.pendingLine(await snapshot.decisions([line.id], of: organization)[line.id]),
             let id = old.appearances.last?.upload,
             var upload = try await txn.record(GiftImport.self, at: DonorKeys.giftImport(id))?.record
         else { return }
@@ -127,6 +137,7 @@ private struct LineBooking {
 
         upload.actor = user
         var decision = old
+        decision.answer = answer.fingerprint
         decision.conclude(with: try await bookShares(for: upload, in: book) + bookRest(for: upload, in: book))
         if shares.isEmpty, answer.remembers || wasRemembered {
             (decision.isRemembered, decision.answeredAt) = (answer.remembers, snapshot.timestamp.rawValue)

@@ -9,6 +9,8 @@ struct Preselection {
 
     /// From the first to the last line of all statements.
     let days: ClosedRange<CalendarDate>?
+    /// The days of these rows, if other pages have more. A movement outside them may belong to one of those.
+    var pageDays: ClosedRange<CalendarDate>?
 
     func apply(to rows: inout [StatementRow]) {
         let likely = rows.map(likelyOptions)
@@ -35,9 +37,9 @@ struct Preselection {
     private func likelyOptions(of row: StatementRow) -> [LineOption] {
         let all = row.options.filter { option in
             guard option.fits, option.evidence <= .name else { return false }
-            return option.entries.allSatisfy {
-                $0.action != .match || days?.contains($0.date) == true
-                    || $0.distance(to: row.line) <= Self.maxDaysOutside
+            return option.entries.filter { $0.action == .match }.allSatisfy {
+                if let pageDays { return pageDays.contains($0.date) }
+                return days?.contains($0.date) == true || $0.distance(to: row.line) <= Self.maxDaysOutside
             }
         }
         let quoted = all.filter { $0.evidence == .reference }
@@ -50,7 +52,7 @@ struct Preselection {
             let isOld =
                 days.map { option.entries[0].date < $0.lowerBound } == true && option.distance > Self.maxDaysOfDoubt
             return !isOld && (option.fits || option.evidence < .nothing)
-        case .pay: return option.evidence < .nothing
+        case .pay: return option.evidence < .nothing || option.fits && option.entries[0].item.id.kind == .invoice
         case .deposit, .bounce, .refund: return option.fits && option.evidence < .nothing
         }
     }

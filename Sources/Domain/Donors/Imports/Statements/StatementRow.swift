@@ -17,6 +17,18 @@ package struct LineAnswer: Hashable, Sendable {
     /// Whether a gift, or leaving the line out, is preselected for this payer's later lines.
     package var remembers: Bool
 
+    /// Tells a repeated request from a colleague's other decision. It is stored, so it omits a typed name.
+    var fingerprint: UInt64 {
+        let remainder =
+            switch rest {
+            case .gift(let donor, let cause): "\(donor?.id?.rawValue ?? 0) \(cause)"
+            case .ignored: "ignored"
+            case .overpayment: "overpayment"
+            case nil: ""
+            }
+        return importHash((options + [remainder]).joined(separator: ","))
+    }
+
     package init(options: [String] = [], rest: Rest? = nil, remembers: Bool = false) {
         (self.options, self.rest, self.remembers) = (options, rest, remembers)
     }
