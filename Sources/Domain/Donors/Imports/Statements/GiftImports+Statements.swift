@@ -42,7 +42,7 @@ extension GiftImports {
 
     /// Returns the imports that are bank statements, newest first.
     package func statements(of organization: OrganizationID, for user: UserID) async throws -> [GiftImport] {
-        try await context.snapshot(for: user, of: organization).statements(of: organization)
+        try await context.snapshot(for: user, of: organization).imports(of: organization).filter(\.isStatement)
     }
 
     /// Returns a page of the undecided lines of all statements, oldest first.
@@ -55,21 +55,21 @@ extension GiftImports {
         let found = try await snapshot.page(LineDecision.openByDay, under: DecisionKeys.open(of: organization), page)
         let lines = found.items.map(\.record)
         if lines.isEmpty { return Page(items: [], places: [], next: found.next) }
-        let statements = try await snapshot.statements(of: organization)
+        let imports = try await snapshot.imports(of: organization)
         let book = try await BankBook(of: organization, near: lines.map(\.date), snapshot, context)
         let finder = OptionFinder(book)
         let donors = try await DonorFinder(of: organization, in: snapshot).donors(of: lines.map(\.facts))
         let remembered = try await snapshot.rememberedAnswers(for: lines, of: organization)
         var rows = try zip(lines, donors).map { line, donors in
             // An erasure deletes the imports first.
-            guard let upload = statements.first(where: { line.appearances.map(\.upload).contains($0.id) }) else {
+            guard let upload = imports.first(where: { line.appearances.map(\.upload).contains($0.id) }) else {
                 throw DomainError.notFound
             }
             var row = StatementRow(line: line, options: finder.options(of: line), cause: upload.event)
             row.suggest(donors, remembered[line.id], book)
             return row
         }
-        var preselection = Preselection(days: statements.days)
+        var preselection = Preselection(days: imports.days)
         if page.after != nil || found.next != nil {
             preselection.pageDays = lines[0].date...lines[lines.count - 1].date
         }
@@ -85,15 +85,15 @@ extension GiftImports {
         for user: UserID
     ) async throws -> BankRemainders {
         let snapshot = try await context.snapshot(for: user, of: organization)
-        let statements = try await snapshot.statements(of: organization)
+        let imports = try await snapshot.imports(of: organization)
         var result = BankRemainders()
-        if statements.isEmpty { return result }
+        if imports.isEmpty { return result }
         result.lines = try await snapshot.all(LineDecision.openByDay, under: DecisionKeys.open(of: organization))
             .collect(limit: Self.maxRemainingLines) { period?.contains($0.record.date) ?? true }.items.map(\.record)
-        guard let all = statements.days, period?.overlaps(all) ?? true else { return result }
+        guard let all = imports.days, period?.overlaps(all) ?? true else { return result }
         let days = all.clamped(to: period ?? all.upperBound.adding(days: -Self.maxRemainingDays)...all.upperBound)
         let book = try await BankBook(of: organization, near: [days.lowerBound, days.upperBound], snapshot, context)
-        let spans = Dictionary(grouping: statements, by: \.currency).compactMapValues(\.days)
+        let spans = Dictionary(grouping: imports, by: \.currency).compactMapValues(\.days)
         result.movements = book.unexplained
             .filter { days.contains($0.date) && spans[$0.money.currency]?.contains($0.date) == true }
             .sorted { $0.date < $1.date }
@@ -150,9 +150,8 @@ extension Snapshot {
         try await firstKeys(under: [DecisionKeys.open(of: organization)], limit: PageRequest.limits.upperBound)[0].count
     }
 
-    fileprivate func statements(of organization: OrganizationID) async throws -> [GiftImport] {
+    fileprivate func imports(of organization: OrganizationID) async throws -> [GiftImport] {
         try await all(GiftImport.byOrganization, under: DonorKeys.imports(of: organization)).collect().map(\.record)
-            .filter(\.isStatement)
     }
 
     /// Donor and cause are read from the last gift, so they follow its corrections, merges and erasures.
