@@ -1,10 +1,9 @@
 """A treasurer uploads the year's bank statement again and again, on a phone and at a desk."""
 
 import pytest
+from Dinner.test_statement import WIDTHS, upload
 from harness import check
 from Pages.sample import Person
-
-from Dinner.test_statement import WIDTHS, upload
 
 HEADER = "Transaction Date,Transaction Type,Transaction Description,Debit Amount,Credit Amount"
 
