@@ -128,7 +128,7 @@ struct WebhookPages: PageGroup {
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let stored = try await find(call)
-        let form = call.form.editing { Self.suggest(stored.record, in: &$0) }
+        let form = call.form.editing(version: stored.version) { Self.suggest(stored.record, in: &$0) }
         let page = try await webhooks.deliveries(to: stored.record.id, nil, by: call.user(), call.page(limit: 20))
         let view = One(
             webhook: Row(stored.record),

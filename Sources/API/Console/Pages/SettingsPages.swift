@@ -121,7 +121,7 @@ struct SettingsPages: PageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let status = try await store.status(of: call.part("name"))
         let setting = status.setting
-        let form = call.form.editing { Self.suggest(status, in: &$0) }
+        let form = call.form.editing(version: status.tag) { Self.suggest(status, in: &$0) }
         let words: [String] =
             switch setting.form {
             case .boolean: ["true", "false"]

@@ -98,7 +98,7 @@ struct ServicePages: DispatchPageGroup {
         let desk = try await DispatchDesk(.services, call, platform)
         let stored = try await platform.dispatchServices.service(call.id("service"), in: desk.organization)
         let details = stored.record.details
-        let form = call.form.editing { ServiceForm.suggest(details, in: &$0, for: call.form) }
+        let form = call.form.editing(version: stored.version) { ServiceForm.suggest(details, in: &$0, for: call.form) }
         let view = Editor(
             heading: details.name,
             isSaved: true,

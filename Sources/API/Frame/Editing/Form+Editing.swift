@@ -1,5 +1,6 @@
 internal import APIKit
 internal import APIPlatform
+package import KVStore
 
 /// Forms that edit a record which several people can change. Each field is merged with the ``FormBaseline`` and the
 /// stored record:
@@ -51,6 +52,13 @@ extension Form {
         var stored = Form(for: .nobody)
         fill(&stored)
         return editing(stored: stored)
+    }
+
+    /// Also sends the record's version. A node of feature level 6 requires it, and may get the form during an upgrade.
+    package func editing(version: Timestamp, _ fill: (inout Form) -> Void) -> Form {
+        var form = editing(fill)
+        form.put("\(version.rawValue)", for: "version")
+        return form
     }
 
     func editing(stored: Form) -> Form {

@@ -117,7 +117,9 @@ struct QueryEditorPages: PageGroup {
         let copied = call.query["copy"].flatMap { DefaultReport(rawValue: $0) }
         // Positions refer to the trimmed text, so that is what the field shows.
         if let text = form.text("query") { form.put(text, for: "query") }
-        if let saved = subject.saved, preview == nil { form = form.editing { Self.suggest(saved.record, in: &$0) } }
+        if let saved = subject.saved, preview == nil {
+            form = form.editing(version: saved.version) { Self.suggest(saved.record, in: &$0) }
+        }
         form.suggest(copied?.query ?? Self.example, for: "query")
         form.suggestReportZone(try await lookup.zone(of: subject.organization))
         let warnings = preview?.warnings ?? form.text("query").flatMap { try? QueryPlan($0).warnings } ?? []

@@ -194,7 +194,7 @@ struct ReportSchedulePages: PageGroup {
 
     @Sendable private func showEditor(_ call: PageCall) async throws -> PageReply {
         let stored = try await schedules.schedule(call.id("schedule"), for: call.user())
-        let form = call.form.editing { ReportScheduleForm.suggest(stored.record, in: &$0) }
+        let form = call.form.editing(version: stored.version) { ReportScheduleForm.suggest(stored.record, in: &$0) }
         return try await editor(of: stored.record.organization, stored, form, call)
     }
 

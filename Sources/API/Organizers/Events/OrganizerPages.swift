@@ -159,8 +159,9 @@ struct OrganizerPages: PageGroup {
     // MARK: Editing
 
     @Sendable private func showEditor(_ call: PageCall) async throws -> PageReply {
-        let event = try await lookup.event(call).record
-        let form = call.form.editing { EventForm.suggest(event, in: &$0) }
+        let stored = try await lookup.event(call)
+        let event = stored.record
+        let form = call.form.editing(version: stored.version) { EventForm.suggest(event, in: &$0) }
         let view = Editor(
             headline: event.details.name,
             organizations: [],

@@ -36,8 +36,9 @@ struct StoryPages: OrganizerPageGroup {
     }
 
     @Sendable private func showEditor(_ call: PageCall) async throws -> PageReply {
-        let event = try await lookup.event(call).record
-        let form = call.form.editing { StoryForm.suggest(event, in: &$0) }
+        let stored = try await lookup.event(call)
+        let event = stored.record
+        let form = call.form.editing(version: stored.version) { StoryForm.suggest(event, in: &$0) }
         let view = Editor(
             cover: EventCover(event),
             limits: "\(FileLink.size(PictureConverter.bytesLimit)) and \(PictureConverter.pixelsLimit / 1_000_000)",

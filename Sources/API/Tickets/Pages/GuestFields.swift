@@ -56,7 +56,7 @@ struct GuestFields: Sendable {
         }
     }
 
-    fileprivate struct Field {
+    struct Field {
         let name: String
         let label: String
         let stored: String?
@@ -64,7 +64,7 @@ struct GuestFields: Sendable {
     }
 
     let prefix: String
-    /// The number of the guest whom the form first showed in this place. Only that guest can be replaced.
+    /// Begins with the number of the guest whom the form first showed here. Only that guest can be replaced.
     let shown: String
     let inputs: [Input]
     /// The table and the paddle, which only staff can change.
@@ -97,7 +97,8 @@ struct GuestFields: Sendable {
         self.prefix = prefix
         inputs = details.texts.map(input)
         numbers = details.numbers.map(input)
-        shown = form.text(prefix + "shown") ?? "\(guestNumber)"
+        let number = Self.shownNumber(prefix, form) ?? guestNumber
+        shown = "\(number) " + Self.releasedChecksums(of: details.texts + details.numbers)
         isReplaced = form.isTicked(prefix + "replace")
         let hasError = form.faults.contains { $0.name.hasPrefix(prefix) }
         let isChanged = (inputs + numbers).contains { form.isChanged($0.name) }
@@ -146,6 +147,10 @@ struct GuestFields: Sendable {
         return change
     }
 
+    private static func shownNumber(_ prefix: String, _ form: Form) -> UInt64? {
+        form.text(prefix + "shown").flatMap { UInt64($0.prefix(while: \.isNumber)) }
+    }
+
     /// A whole name may be typed into the first field.
     private static func name(_ prefix: String, _ form: Form) -> GuestName? {
         let (first, last) = (form.text(prefix + "first"), form.text(prefix + "last"))
@@ -158,7 +163,7 @@ struct GuestFields: Sendable {
         _ change: inout GuestChange,
         _ form: inout Form
     ) {
-        change.replaces = form.text(prefix + "shown").flatMap { UInt64($0.prefix(while: \.isNumber)) }
+        change.replaces = shownNumber(prefix, form)
         // The service recognizes a repeated form by the name, which the place already has.
         if change.replaces != guestNumber { change.name = .some(name(prefix, form)) }
         guard change.name == nil, form.text(prefix + "last") != nil else { return }

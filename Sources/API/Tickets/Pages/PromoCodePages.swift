@@ -104,7 +104,9 @@ struct PromoCodePages: OrganizerPageGroup {
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let (event, used) = try await find(call)
-        let form = call.form.editing { Self.suggest(used.code, in: &$0, at: event) }
+        var form = call.form.editing { Self.suggest(used.code, in: &$0, at: event) }
+        // A node of feature level 6 compares the end with this, and may get the form during an upgrade.
+        form.suggest(LocalTime.text(used.code.ends, in: event.pageTimeZone), for: "shownEnd")
         let view = Editor(
             row: Row(used, at: platform.services.now),
             isPercent: used.code.percentOff != nil,

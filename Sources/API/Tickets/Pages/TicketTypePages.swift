@@ -135,7 +135,7 @@ struct TicketTypePages: OrganizerPageGroup {
         let event = try await lookup.event(call).record
         let stored = try await platform.tickets.types.type(call.id("type"), of: event.id)
         let details = stored.record.details
-        var form = call.form.editing { Self.suggest(details, in: &$0, at: event) }
+        var form = call.form.editing(version: stored.version) { Self.suggest(details, in: &$0, at: event) }
         if details.admits > 1 { form.put("\(details.admits)", for: "admits") }
         return page(event, form, details.name, isSaved: true)
     }
