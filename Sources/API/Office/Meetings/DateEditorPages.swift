@@ -65,7 +65,7 @@ struct DateEditorPages: MeetingPageGroup {
             canCancel: date.part.meeting.status == .scheduled && !date.occurrence.isCancelled,
             canRestore: date.part.isEditable && date.occurrence.isCancelled && date.isInRule
         )
-        let form = call.form.editing(stored.fill)
+        let form = call.form.editing(version: stored.version, stored.fill)
         return .page("meeting-date-editor", view, title: "Change one date of " + series.name, form: form)
     }
 

@@ -109,7 +109,8 @@ struct MeetingEditorPages: MeetingPageGroup {
     /// - Parameter first: The first date that the change applies to, if not to all.
     private func editor(of series: SeriesVisit, from first: MeetingDate?, _ call: PageCall) -> PageReply {
         let stored = first.map { $0.part.meeting.details(from: $0.slot) } ?? series.current.meeting.details
-        let form = call.form.editing { MeetingForm.suggest(stored, in: &$0) }
+        let version = (first?.part ?? series.current).view.version
+        let form = call.form.editing(version: version) { MeetingForm.suggest(stored, in: &$0) }
         let view = Editor(
             head: MeetingHead(series, call),
             owners: [],

@@ -36,7 +36,7 @@ struct MeetingNotesPages: MeetingPageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let series = try await organizersVisit(call)
         let part = series.part(of: call)
-        let form = call.form.editing(try await fields(of: part.meeting))
+        let form = call.form.editing(version: part.view.version, try await fields(of: part.meeting))
         let others = series.parts.filter {
             $0.base != part.base && ($0.meeting.minutes != nil || !$0.meeting.attachments.isEmpty)
         }
