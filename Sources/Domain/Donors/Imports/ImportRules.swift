@@ -79,7 +79,6 @@ package struct ImportRules: Record, Hashable {
         asksFirst = try reader.flag(ifPresent: 13) ?? false
         certifiedElsewhere = try reader.flag(ifPresent: 14)
         keepsDecisions = try reader.flag(ifPresent: 15) ?? false
-        reconciles = try reader.flag(ifPresent: 30) ?? false
         isBank = try reader.flag(ifPresent: 16)
         retickedLines = Set(try reader.numbers(17).map { Int(clamping: $0) })
         separateLines = Set(try reader.numbers(18).map { Int(clamping: $0) })
@@ -87,6 +86,7 @@ package struct ImportRules: Record, Hashable {
         for (payer, donor) in zip(try reader.numbers(20), try reader.records(21, as: DonorChoice.self)) {
             donors[payer] = donor
         }
+        reconciles = try reader.flag(ifPresent: 22) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -113,7 +113,7 @@ package struct ImportRules: Record, Hashable {
         let named = donors.sorted { $0.key < $1.key }
         writer.numbers(20, named.map(\.key))
         writer.records(21, named.map(\.value))
-        writer.flag(30, reconciles ? true : nil)
+        writer.flag(22, reconciles ? true : nil)
     }
 }
 

@@ -21,7 +21,7 @@ package struct LineAnswer: Hashable, Sendable {
     var fingerprint: UInt64 {
         let remainder =
             switch rest {
-            case .gift(let donor, let cause): "\(donor?.id?.rawValue ?? 0) \(cause)"
+            case .gift(let donor, let cause): "\(donor?.id?.rawValue ?? 0) \(donor == nil) \(cause)"
             case .ignored: "ignored"
             case .overpayment: "overpayment"
             case nil: ""
