@@ -25,7 +25,7 @@ import Testing
                 ("q=GUS", true), ("q=ada", false),
             ] {
                 let text = try await olga.open(world.page + "/attendees?" + query).text
-                #expect(text.contains(InvitationSite.guest) == isListed, "\(query)")
+                #expect(text.contains("Gus " + InvitationSite.guest) == isListed, "\(query)")
             }
 
             try await gus.submit(link, ["answer": "accepted", "dates": "all"]).text.expect(has: "Gus : Coming")
