@@ -29,10 +29,13 @@ def set_up(chair, address):
     chair.follow(named("New meeting"))
     chair.fill(named("Name"), "Board")
     # The first date is over, so that it takes minutes.
-    chair.fill(named("Begins"), local(-2, 18))
+    first = local(-2, 18)
+    chair.fill(named("Begins"), first)
     chair.fill(named("Time zone"), ZONE)
     chair.field(named("Repeats")).select_option(named("Monthly"))
-    chair.field(named("Day of the month")).select_option(named("Same weekday, such as the 2nd Tuesday"))
+    is_fifth = datetime.datetime.fromisoformat(first).day > 28
+    day = "Last such weekday" if is_fifth else "Same weekday, such as the 2nd Tuesday"
+    chair.field(named("Day of the month")).select_option(named(day))
     chair.fill(named("Agenda"), "1. Finances")
     chair.press(named("Create the meeting"))
     chair.fill(named("People to invite"), f"Doe, Jo <{address}>")

@@ -39,7 +39,7 @@ struct AttendeePages: MeetingPageGroup {
     }
 
     private static let answerFilters: [(answer: MeetingAnswer?, text: String)] = [
-        (nil, "All"), (.accepted, "Coming"), (.maybe, "Maybe"), (.rejected, "Not coming"), (.invited, "No answer"),
+        (nil, "All"), (.invited, "No answer"), (.accepted, "Coming"), (.maybe, "Maybe"), (.rejected, "Not coming"),
     ]
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {

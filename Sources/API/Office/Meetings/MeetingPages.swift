@@ -66,7 +66,7 @@ struct MeetingPages: MeetingPageGroup {
             facts: DateFacts(date, in: series),
             organizer: try await platform.services.database.snapshot().displayName(of: meeting.organization),
             repeats: part.rhythm,
-            previous: previous.map { MenuLink(address: $0.address, text: $0.when) },
+            previous: previous.map { MenuLink(address: $0.address, text: $0.day) },
             places: try await placesLeft(in: part),
             rsvp: AnswerForm(date, in: series, call),
             answered: isPlanned && date.isOver ? date.answer : nil,
