@@ -43,6 +43,7 @@ struct DepositPages: OrganizerPageGroup {
 
         init(inHand gift: ReceivedGift) {
             self.init(gift.id, Money(gift.offline?.payment.inHand ?? 0, gift.money.currency), gift)
+            returned = gift.offline?.payment.bouncedOn?.bookDay
         }
 
         init(_ sale: OfflineSale, from name: String?) {
@@ -52,6 +53,7 @@ struct DepositPages: OrganizerPageGroup {
                 separator: " · "
             )
             amount = MoneyText.exact(Money(sale.isVoid ? sale.money.amount : sale.payment.inHand, sale.money.currency))
+            returned = sale.payment.bouncedOn?.bookDay
         }
     }
 
@@ -187,6 +189,8 @@ struct DepositPages: OrganizerPageGroup {
         let form = call.form.editing { Self.suggest(deposit, in: &$0) }
         let limit = Deposit.giftCounts.upperBound
         var rows = try await rows(of: deposit, visit)
+        let bounced = try await visit.books.bouncedCheques(inHandOn: deposit.date)
+        rows += bounced.gifts.map { GiftRow(inHand: $0) } + bounced.sales.map { GiftRow($0.sale, from: $0.name) }
         rows += try await visit.books.undepositedSales(limit: limit).map { GiftRow($0.sale, from: $0.name) }
         rows += try await visit.books.undepositedGifts(PageRequest(limit: limit), examining: Self.examinedGifts).items
             .map { GiftRow(inHand: $0) }

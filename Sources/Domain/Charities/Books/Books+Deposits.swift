@@ -54,6 +54,16 @@ extension Books {
         return try await snapshot.named(UndepositedItems(of: organization, in: snapshot).sales(limit: limit))
     }
 
+    /// Returns the bounced cheques that are in no deposit, and that one of this day may have had.
+    package func bouncedCheques(
+        inHandOn day: CalendarDate
+    ) async throws -> (gifts: [ReceivedGift], sales: [(sale: OfflineSale, name: String?)]) {
+        let snapshot = try await snapshot()
+        let found = try await UndepositedItems(of: organization, in: snapshot).bounced(since: day)
+        let reader = try await GiftReader(of: organization, in: snapshot, details: .donor)
+        return try await (reader.gifts(of: found.gifts), snapshot.named(found.sales))
+    }
+
     package func sales(in deposit: Deposit) async throws -> [(sale: OfflineSale, name: String?)] {
         let snapshot = try await snapshot()
         let keys = deposit.items.filter(\.isSale).map {

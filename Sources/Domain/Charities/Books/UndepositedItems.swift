@@ -39,6 +39,24 @@ struct UndepositedItems {
         }.items
     }
 
+    /// Returns the cheques that have bounced since a day, among the last gifts up to it and the latest sales.
+    func bounced(since day: CalendarDate) async throws -> (gifts: [OfflineGift], sales: [OfflineSale]) {
+        func wasInHand(_ payment: OfflinePayment) -> Bool {
+            payment.inHand > 0 && payment.date <= day && payment.bouncedOn.map { day <= $0 } == true
+        }
+        let request = PageRequest(limit: Deposit.giftCounts.upperBound)
+        var filter = ReceivedGiftFilter()
+        (filter.source, filter.to) = (.offline, day)
+        let gifts = try await GiftReader(of: organization, in: snapshot, details: []).page(filter, request).map(
+            \.offline
+        )
+        let sales = try await snapshot.records(OfflineSale.self, under: OfflineSale.keys(of: organization), request)
+            .map(\.record)
+        let ownGifts = try await withoutDeposit(gifts) { gift in gift.flatMap { wasInHand($0.payment) ? $0.id : nil } }
+        let ownSales = try await withoutDeposit(sales) { wasInHand($0.payment) ? OfflineGiftID($0.id.rawValue) : nil }
+        return (ownGifts.items.compactMap(\.self), ownSales.items)
+    }
+
     /// - Parameter others: Returns the amounts of the latest items in the other list.
     private func collect<Item>(
         _ page: PageRequest,

@@ -42,6 +42,17 @@ import Testing
         }
     }
 
+    @Test func aBouncedChequeThatWasLeftOutCanJoinItsDeposit() async throws {
+        try await TreasurerScene.run { scene in
+            let (cancelled, gifts) = try await depositWithBounce(scene)
+            try await scene.create(scene.uri + "/deposits/\(cancelled)/cancel")
+            let (id, browser) = (try await scene.deposit([gifts[1]]).json["id"].plain, try await scene.browser())
+            let page = try await browser.open("/organizations/\(scene.organization)/books/deposits/\(id)/correct")
+            page.text.expect(has: "Bounced on 10 March 2031 $200.00")
+            try await browser.send(page.form(), ["gift-\(gifts[0])": "yes"]).text.expect(has: "Paid in $230.00")
+        }
+    }
+
     @Test(arguments: [6, 7] as [FeatureLevel])
     func aBounceHasItsOwnRowUnlessAnEarlierReleaseClosedTheMonth(level: FeatureLevel) async throws {
         try await TreasurerScene.run { scene in
