@@ -51,7 +51,7 @@ import Testing
             ]
             let browser = try await scene.browser()
             let page = try await browser.open("/organize/\(scene.event)/commitments/\(promiser.plain)")
-            var form = try page.form("?send")
+            var form = try page.form()
             let promise = form.fields.removeValue(forKey: "writeOff") ?? ""
             form.fields.merge([
                 "commitment-\(promise)": "yes", "name": "Grace Hopper", "method": "cash", "date": "2031-03-10",

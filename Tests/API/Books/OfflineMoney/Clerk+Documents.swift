@@ -72,7 +72,7 @@ extension Clerk {
                 documents.recipients[number, default: []].insert(reader)
             }
             guard mail.content.value("Gala-Notice")?.hasSuffix("-cancelled") == true else { continue }
-            for number in Self.numbers(in: mail.content.value("Subject")) {
+            for number in Self.numbers(in: mail.content.decodedSubject) {
                 documents.notified[number, default: []].insert(reader)
             }
         }

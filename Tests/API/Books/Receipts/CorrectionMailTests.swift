@@ -13,7 +13,7 @@ import Testing
 
 @Suite struct CorrectionMailTests {
     private func subjects(to name: String, _ world: CharityWorld) async throws -> [String] {
-        try await world.mails("receipt-cancelled", to: name).compactMap { $0.value("Subject") }
+        try await world.mails("receipt-cancelled", to: name).map(\.decodedSubject)
     }
 
     @Test func oneCorrectionSendsOneMailForTheReceiptAndTheStatement() async throws {
