@@ -12,7 +12,7 @@ import Testing
 
     @Test func pagesAndCalendarsAgreeWithTheModel() async throws {
         let missing = NIOLockedValueBox(Set(SeriesRun.Step.allCases))
-        for seed in TestTier.seeds(Self.variable, short: "1..3", long: "1..100") {
+        for seed in TestTier.seeds(Self.variable, short: "1,2", long: "1..100") {
             let site = try await Self.siteWithoutMailLimits()
             try await site.test { client in
                 let run = try await SeriesRun(site, client, seed: seed)

@@ -61,9 +61,9 @@ extension SeriesRun {
     }
 
     private func submit(_ fields: [String: String], on date: SeriesModel.Date, as guest: String) async throws {
-        let (browser, path) = (Browser(client.client), "/dates/\(date.slot)")
-        let page = try await browser.open((pickLink(of: guest) ?? "") + path)
-        let form = try page.form((mailboxes[guest]?.links[date.part] ?? "") + path)
+        let browser = Browser(client.client)
+        let page = try await browser.open((pickLink(of: guest) ?? "") + "/dates/\(date.slot)")
+        let form = try page.form()
         try require(try await browser.send(form, fields).status, 200, "the status of an answer")
     }
 

@@ -64,7 +64,9 @@ final class SeriesRun {
         let usual = Step.allCases.filter { $0 != .cancelSeries } + [.invite, .invite, .passWeek]
         while number < Self.stepCount, !model.coming.isEmpty {
             let steps = usual.filter { $0 != .cancelFollowing || number > Self.stepCount / 2 }
-            try await take(pick(steps) ?? .passWeek)
+            // Half of the steps are of a kind that this run still lacks.
+            let lacking = steps.filter { !taken.contains($0) }
+            try await take(pick([lacking, steps]).flatMap { pick($0) } ?? .passWeek)
         }
         try await compareAllPages()
         try await take(.cancelSeries)
