@@ -8,6 +8,7 @@ import Testing
 
 @testable import DomainCore
 @testable import DomainMeetings
+@testable import DomainNotifications
 
 /// The meetings service on a model store whose clock starts at midnight UTC on Monday, 1 March 2027. Facts are collected
 /// instead of being turned into notifications.
@@ -52,7 +53,7 @@ struct MeetingWorld: Sendable {
             services,
             JobHandlers([
                 meetings.timerHandler, meetings.copyHandler, GuestErasure.handler(meetings),
-                RightsSweep.handler(registry), collector,
+                RoleChanged.handler(), RightsSweep.handler(registry), collector,
             ]),
             .init(sleep: { _ in })
         )

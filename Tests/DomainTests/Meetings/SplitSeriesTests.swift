@@ -25,6 +25,7 @@ import Testing
     @Test func aCancellationReachesOtherPartsOnlyWithTheWiderScope() async throws {
         try await World.run { world in
             let ids = try await parts(in: world)
+            try await world.advance(to: "2027-04-01T00:00")
             try await world.take(.cancel, of: ids[1])
             expect(try await meetings(ids[2], in: world).map(\.status) == [.scheduled, .cancelled, .scheduled])
             try await world.advance(to: "2027-04-14T00:00")

@@ -1,7 +1,7 @@
 """Checks that the parts which series.py has stored act as one series after the upgrade, and lose nothing by it."""
 import json
 
-from .series import LATER
+from .series import LATER, NEXT
 
 RELEASE = "acea2bb1"
 MOVED = "2080-02-07T10:00"
@@ -35,7 +35,7 @@ def results(player):
         yield f"the parts on the page of {link}", shown, [expected, True]
 
     before, version = kept(), {"If-Match": send("tess", "GET", first).headers["etag"]}
-    send("tess", "PATCH", first + "?scope=series", {"start": "2080-01-17T10:00"}, **version)
+    send("tess", "PATCH", f"{first}/occurrences/{NEXT}/following?scope=series", {"start": "2080-01-24T10:00"}, **version)
     yield "what a new weekday keeps", kept(), before
     yield "the minutes", read(first + "/occurrences")["items"][0]["minutes"], "The roof is approved."
     moved = read(f"{later}/occurrences/{MOVED}")
