@@ -160,7 +160,7 @@ def test_a_question_is_answered_merged_and_reopened(scene, hana, width):
         agent.page.get_by_label("Priority").select_option("high")
         agent.press(guide("Save without sending"))
         scene.inspect(agent, "a case with a draft")
-        agent.page.get_by_label(guide("Then")).select_option(label=guide("Close the case"))
+        agent.page.get_by_label(guide("Then"), exact=True).select_option(label=guide("Close the case"))
         agent.press(guide("Send"), exact=True)
         arrives(agent, "It is on its way.")
         [answer] = mails_to(scene.cluster, address, first)
