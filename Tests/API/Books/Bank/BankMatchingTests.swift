@@ -16,7 +16,7 @@ import Testing
                 let bounce = scene.uri + "/offline-payments/\(cheque)/bounce"
                 if other == "bounced" { try await scene.create(bounce, #"{"date": "2031-03-07"}"#) }
             }
-            let name = try #require(try await scene.items("/donors").first?["name"].string)
+            let name = try #require(try await scene.items("/gifts").first?["donor"]["name"].string)
             let rows = ["2031-03-09,\(name),,200.00,,200.00"]
             expect(try await scene.bankTable(with: rows).rows.map(\.decision) == [""])
             let upload = try await scene.previewStatement(rows)

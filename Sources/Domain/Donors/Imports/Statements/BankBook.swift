@@ -84,7 +84,7 @@ struct BankBook {
         let ids = items.filter { !$0.isDue }.flatMap(\.claimedIDs).filter { seen.insert($0).inserted }
         claims = Dictionary(uniqueKeysWithValues: zip(ids, try await snapshot.claims(of: ids, organization)))
         var deposits: [MoneyReference: (item: MoneyItem, unexplained: Int64)] = [:]
-        for item in items where item.payment == nil && item.money.amount != 0 {
+        for item in items where item.payment == nil && (item.money.amount != 0 || item.id.kind == .invoice) {
             let whole = BankEntry(item.isDue ? .pay : .match, item, .received, item.money.amount, on: item.date)
             let rest = item.isDue ? [whole] : subtractLines(from: [whole])
             entries += rest

@@ -91,6 +91,7 @@ private struct LineBooking {
         }
         for entry in entries.filter({ !$0.isDivisible }) + entries.filter(\.isDivisible) { try take(entry) }
         if rest != 0 { try placeRest() }
+        shares.removeAll { $0.amount == 0 }
     }
 
     private static func refusal(_ sentence: String) -> DomainError { DomainError(.invalid, "invalid", sentence) }

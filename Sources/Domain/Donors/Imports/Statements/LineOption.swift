@@ -56,15 +56,16 @@ struct OptionFinder {
         var singles: [LineOption] = []
         for (entry, label) in entries where Self.isPossible(entry, for: line) {
             let option = LineOption([entry], text.evidence(for: entry, label), for: line)
-            let isReturn = entry.action == .refund || entry.action == .bounce
-            if !isReturn || option.fits || option.evidence < .nothing { singles.append(option) }
+            // An invoice with nothing due may have been paid a second time.
+            let isRare = entry.action == .refund || entry.action == .bounce || entry.money.amount == 0
+            if !isRare || option.fits || option.evidence < .nothing { singles.append(option) }
         }
         singles.sort { $0.rank < $1.rank }
         return (singles + Self.sums(of: singles, line) + Self.deposits(of: singles, line)).sorted { $0.rank < $1.rank }
     }
 
     private static func isPossible(_ entry: BankEntry, for line: LineDecision) -> Bool {
-        guard entry.money.currency == line.money.currency, entry.money.amount.signum() == line.money.amount.signum()
+        guard entry.money.currency == line.money.currency, (entry.money.amount < 0) == (line.money.amount < 0)
         else { return false }
         let isNear = entry.distance(to: line) <= BankBook.maxDays
         switch entry.action {
@@ -78,7 +79,9 @@ struct OptionFinder {
     /// Finds one transfer for several records, which the text names or which have the same day.
     private static func sums(of singles: [LineOption], _ line: LineDecision) -> [LineOption] {
         let smaller = singles.filter { option in
-            guard abs(option.amount) < abs(line.money.amount), option.entries[0].deposit == nil else { return false }
+            guard (1..<abs(line.money.amount)).contains(abs(option.amount)), option.entries[0].deposit == nil else {
+                return false
+            }
             return option.action == .match || option.action == .pay && option.evidence < .nothing
         }
         var subsets: [[LineOption]] = [[]]
