@@ -71,7 +71,14 @@ package struct Form: Sendable {
     /// Returns a field's value, trimmed and with line endings normalized to LF; nil if it is missing or blank.
     package func text(_ name: String) -> String? {
         guard let value = values[name] else { return nil }
-        let text = value.replacing("\r\n", with: "\n").replacing("\r", with: "\n").trimmed
+        // By bytes, because replacing characters is slow in a long text.
+        let (carriageReturn, lineFeed) = (UInt8(ascii: "\r"), UInt8(ascii: "\n"))
+        var (bytes, previous) = ([UInt8](), UInt8.zero)
+        for byte in value.utf8 {
+            if byte != lineFeed || previous != carriageReturn { bytes.append(byte == carriageReturn ? lineFeed : byte) }
+            previous = byte
+        }
+        let text = String(decoding: bytes, as: UTF8.self).trimmed
         return text.isEmpty ? nil : text
     }
 

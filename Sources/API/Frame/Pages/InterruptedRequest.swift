@@ -38,10 +38,10 @@ package enum InterruptedRequest {
     /// Returns the entries that an error page shows for copying. Single words are left out, because they cannot be told
     /// from ids and secrets.
     static func typedTexts(of form: Form) -> [String] {
-        carriedNames(of: form).filter { $0 != "code" && !$0.hasSuffix("-shown") && form.isChanged($0) }.compactMap(
-            form.text
-        )
-        .filter { $0.contains { $0.isWhitespace || !$0.isASCII } }
+        let names = carriedNames(of: form).filter { $0 != "code" && !$0.hasSuffix("-shown") && !$0.hasPrefix("label-") }
+        return names.filter(form.isChanged).compactMap(form.text).filter { text in
+            text.contains(where: \.isLetter) && text.contains { $0.isWhitespace || !$0.isASCII }
+        }
     }
 
     package static func isCarried(by form: Form) -> Bool { form.text("repeat") != nil }

@@ -9,6 +9,7 @@ internal import NIOCore
 /// reply.
 package struct PageDispatcher: Sendable {
     static let formBytesLimit = MultipartForm.textBytesLimit
+    private static let publicFormBytesLimit = 64 << 10
     private static let maxFormFields = 10_000
     /// The content security policy: same-origin resources only, and no inline scripts or styles.
     private static let policy =
@@ -196,7 +197,7 @@ package struct PageDispatcher: Sendable {
         defer { withExtendedLifetime(multipart) {} }
         var fields = multipart?.form.fields ?? [:]
         if multipart == nil {
-            let held = try await bodies.read(request, limitBytes: Self.formBytesLimit)
+            let held = try await bodies.read(request, limitBytes: Self.bytesLimit(of: route))
             guard held.buffer.readableBytesView.count(where: { $0 == UInt8(ascii: "&") }) < Self.maxFormFields else {
                 throw Problem.malformed("The form has too many fields.")
             }
@@ -218,6 +219,11 @@ package struct PageDispatcher: Sendable {
         } catch {
             return await problem(error, request, context, visitor, typed: InterruptedRequest.typedTexts(of: call.form))
         }
+    }
+
+    /// Of the public forms, only a login's is long, because it may carry another one.
+    private static func bytesLimit(of route: PageRoute) -> Int {
+        route.sending == .everybody && !route.path.hasPrefix("/sign-in") ? publicFormBytesLimit : formBytesLimit
     }
 
     /// Passes a form to its handler, and shows its page again if it is refused.

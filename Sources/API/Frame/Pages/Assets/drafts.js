@@ -11,7 +11,7 @@ const isBox = control => control.matches("[type=checkbox], [type=radio]");
 const keyOf = control => [control.id, control.name, isBox(control) ? control.value : ""].join();
 const baselineOf = control => new URLSearchParams(control.form.elements.baseline?.value);
 
-// A refused form has the user's entries as its defaults.
+// A form that is shown again, as after a refusal or a preview, has the user's entries as its defaults.
 const refused = new Set();
 
 function isEdited(control) {
@@ -25,7 +25,8 @@ function store(sent) {
   const entries = controls().filter(isEdited).map(control => control.form === sent
     ? { key: keyOf(control), wasSent: true }
     : { key: keyOf(control), value: control.value, checked: control.checked, digest: baselineOf(control).get(control.name) });
-  sessionStorage.setItem(storageKey, JSON.stringify({ session, until: Date.now() + LIFETIME_MS, entries }));
+  const action = new URL(sent.getAttribute("action") ?? "", location.href).href;
+  sessionStorage.setItem(storageKey, JSON.stringify({ session, action, until: Date.now() + LIFETIME_MS, entries }));
 }
 
 function restore(control, entry) {
@@ -49,7 +50,7 @@ function restoreAll() {
     if (!entry.wasSent) {
       restore(control, entry);
       forms.add(control.form);
-    } else if (document.querySelector(".summary")) {
+    } else if (performance.getEntriesByType("navigation")[0]?.redirectCount === 0 && location.href === drafts.action) {
       refused.add(entry.key);
     }
   }
