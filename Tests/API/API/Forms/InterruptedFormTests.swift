@@ -1,3 +1,4 @@
+import HTTPTypes
 import ModelStore
 import NIOConcurrencyHelpers
 import Testing
@@ -14,11 +15,32 @@ import Testing
         return try await browser.send(browser.open("/organizations/new").form(), ["name": "Wells"]).address
     }
 
+    /// Sends a form without opening the next page, whose header would wait for a read that the test has interrupted.
+    private static func post(
+        _ form: Browser.WebForm,
+        _ typed: [String: String],
+        _ browser: Browser,
+        _ client: TestServer.Client
+    ) async throws {
+        let fields = form.fields.merging(typed) { $1 }.map { "\(URLText.encoded($0))=\(URLText.encoded($1))" }
+        let headers: HTTPFields = [
+            .cookie: "gala=\(browser.session ?? "")", .contentType: "application/x-www-form-urlencoded",
+        ]
+        let response = try await TestServer.Client(client: client.client, token: "").send(
+            .post,
+            form.action,
+            headers,
+            body: fields.joined(separator: "&")
+        )
+        #expect(response.status == 303)
+    }
+
     @Test(arguments: [("/books/codes", "gifts", "tickets"), ("/profile", "terms", "legalName")])
     func aChangeAtAnyPointOfTheRequestIsKept(page: String, theirs: String, mine: String) async throws {
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.userRequestsPerSecond = 1_000_000
-        try await TestServer(options).browse { browser async throws in
+        try await TestServer(options).test { client async throws in
+            let browser = Browser(client.client)
             let address = try await Self.organization(browser) + page
             var point = 0
             while true {
@@ -30,10 +52,13 @@ import Testing
                         count -= 1
                         return count == 0
                     }
-                    if isDue { _ = try? await browser.send(form, [theirs: value]) }
+                    // Detached, so that it shares no task-local state with the interrupted request.
+                    if isDue {
+                        _ = await Task.detached { try await Self.post(form, [theirs: value], browser, client) }.result
+                    }
                 }
-                _ = try await ModelBackend.$beforeTimestamp.withValue(interrupt) {
-                    try await browser.send(form, [mine: value])
+                try await ModelBackend.$beforeTimestamp.withValue(interrupt) {
+                    try await Self.post(form, [mine: value], browser, client)
                 }
                 if remaining.withLockedValue({ $0 > 0 }) { break }
                 let stored = try await browser.open(address).editForm().fields

@@ -71,7 +71,7 @@ import Testing
             missing = missing.filter { stored[$0.key] != $0.value }
         } else {
             // The record has a new address.
-            missing = missing.filter { !saved.text.contains($0.value) }
+            missing = missing.filter { !saved.html.contains($0.value) }
         }
         #expect(missing == [:], "\(edit.address) has lost these changes")
     }
