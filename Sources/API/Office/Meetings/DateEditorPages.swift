@@ -57,7 +57,7 @@ struct DateEditorPages: MeetingPageGroup {
         let date = try series.date(of: call)
         let stored = try await read(date, call)
         let view = View(
-            head: MeetingHead(series, call),
+            head: MeetingHead(series, on: date, call),
             when: date.when,
             zone: date.part.zone,
             back: date.address,

@@ -112,7 +112,7 @@ struct MeetingEditorPages: MeetingPageGroup {
         let version = (first?.part ?? series.current).view.version
         let form = call.form.editing(version: version) { MeetingForm.suggest(stored, in: &$0) }
         let view = Editor(
-            head: MeetingHead(series, call),
+            head: MeetingHead(series, on: first, call),
             owners: [],
             picker: RecurrencePicker(form, isForCalendars: true),
             reminders: MeetingForm.reminders(in: form),

@@ -61,7 +61,7 @@ struct MeetingPages: MeetingPageGroup {
         let previous = series.dates(before: date.occurrence.startsAt, limit: 1).first
         let attendees = part.base + "/attendees" + (series.repeats ? "?date=\(date.slot)" : "")
         let view = View(
-            head: MeetingHead(series, call),
+            head: MeetingHead(series, on: date, call),
             actions: DateActions(date, in: series, meetings),
             facts: DateFacts(date, in: series),
             organizer: try await platform.services.database.snapshot().displayName(of: meeting.organization),
@@ -77,7 +77,7 @@ struct MeetingPages: MeetingPageGroup {
             files: try await links(to: notes.attachments, of: part),
             common: try await commonNotes(of: series)
         )
-        return .page("meeting", view, title: series.repeats ? "\(series.name), \(date.when)" : series.name)
+        return .page("meeting", view, title: series.repeats ? "\(meeting.name), \(date.when)" : meeting.name)
     }
 
     private func placesLeft(in part: MeetingVisit) async throws -> String? {

@@ -139,8 +139,10 @@ struct MeetingHead: Sendable {
         "invited": "They are invited.", "removed": "Removed.", "rated": trKey("Thank you. Your feedback is saved."),
     ]
 
-    init(_ series: SeriesVisit, _ call: PageCall) {
-        (name, base, status) = (series.name, series.current.base, MeetingLabel(series.current.meeting))
+    /// - Parameter date: The page's date, whose part may have another name than the current one.
+    init(_ series: SeriesVisit, on date: MeetingDate? = nil, _ call: PageCall) {
+        name = date?.part.meeting.name ?? series.name
+        (base, status) = (series.current.base, MeetingLabel(series.current.meeting))
         done = call.query["done"].flatMap { Self.confirmations[$0] }.map { tr(key: $0) }
     }
 }

@@ -75,8 +75,8 @@ import Testing
             try await olga.submit(world.page + date(16) + "/edit", ["agenda": "The roof"])
             let form = try await olga.open(world.page + date(16) + "/following").form()
             for _ in 1...2 {
-                let text = try await olga.send(form, ["start": "2090-01-17T10:00"]).text
-                #expect(text.contains("Tuesday 17 January") && text.contains("The roof"), "\(text)")
+                let text = try await olga.send(form, ["start": "2090-01-17T10:00", "name": "Council"]).text
+                text.expect(has: "Council Change this date", "Tuesday 17 January", "The roof")
             }
             try await olga.open(world.page + date(16)).text.expect(has: "no longer in the series")
         }
