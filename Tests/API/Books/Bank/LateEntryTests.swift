@@ -13,7 +13,8 @@ import Testing
     private static func order(_ payment: String, _ scene: TreasurerScene) async throws -> String {
         let event = "/v1/events/\(scene.event)"
         let type = try await scene.create(event + "/ticket-types", #"{"name": "Seat", "price": 10000}"#)
-        let body = #"{"ticketTypeId": "\#(type)", "name": "Zoë Nair", "payment": "\#(payment)"}"#
+        let date = payment == "transfer" ? #", "date": "2031-03-05""# : ""
+        let body = #"{"ticketTypeId": "\#(type)", "name": "Zoë Nair", "payment": "\#(payment)"\#(date)}"#
         return try await scene.create(event + "/staff-orders", body)
     }
 
