@@ -68,6 +68,34 @@ import Testing
         }
     }
 
+    @Test func aGuestIsReplacedOnceAndNeverUnseen() async throws {
+        try await TestServer().test { client async throws in
+            let (olga, browser) = (try await client.user("olga"), Browser(client.client))
+            func make(_ uri: String, _ body: String) async throws -> String {
+                try await PersonalDataWorld.post(client, uri, body, as: olga).requiredID()
+            }
+            let event = try await make("/v1/events", #"{"name": "Supper", "currency": "USD"}"#)
+            let type = try await make(
+                "/v1/events/\(event)/ticket-types",
+                #"{"name": "Table", "price": 0, "admits": 2}"#
+            )
+            let sale = try await make(
+                "/v1/reservations",
+                #"{"eventId": "\#(event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 1}]}"#
+            )
+            _ = try await browser.send(
+                browser.open("/sign-in").form(),
+                ["username": "olga", "password": olga.password]
+            )
+            let blank = try await browser.open("/reservations/\(sale)/guests").editForm()
+            let form = try await browser.send(blank, ["guest2-last": "Lee"]).editForm()
+            for (name, status) in [("Lee", 422), ("Kim", 200), ("Kim", 200), ("Fox", 409)] {
+                let page = try await browser.send(form, ["guest2-last": name, "guest2-replace": "yes"])
+                #expect(try page.status == status && page.editForm().fields["guest2-last"] == name)
+            }
+        }
+    }
+
     @Test func aSignInKeepsALongTextAndTheBaseline() async throws {
         try await TestServer().browse { browser async throws in
             let address = try await Self.organization(browser) + "/profile"

@@ -28,7 +28,7 @@ import Testing
             }
             expect(try await scene.changes(march) == [:], "a preview saves nothing")
             for _ in 0..<2 { expect(try await tess.send(effect.form(), ["step": "confirm"]).text.contains("$200 for")) }
-            expect(try await tess.send(form, ["amount": "21"]).text.contains("changed this payment meanwhile"))
+            expect(try await tess.send(form, ["amount": "21"]).text.contains("It now says: 200"))
             expect(try await scene.changes(march) == ["bank": 18_000, "gifts": -18_000])
             expect(try await scene.items("/deposits").map { $0["amount"].int } == [20_000])
             expect(try await scene.everything(february) == closed)

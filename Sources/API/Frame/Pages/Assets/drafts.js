@@ -55,7 +55,7 @@ function restoreAll() {
     }
   }
   for (const form of forms) {
-    form.prepend(Object.assign(document.createElement("p"), { className: "note warn", role: "status", textContent: note }));
+    form.querySelector(":scope > :not([type=hidden], .hidden)").before(Object.assign(document.createElement("p"), { className: "note warn", role: "status", textContent: note }));
   }
 }
 
