@@ -31,7 +31,7 @@ struct GiftImportForm {
     }
 
     private mutating func readColumns(_ form: inout Form) {
-        guard form.isTicked(ImportColumn.amount.name) else { return }
+        guard ImportColumn.allCases.contains(where: { form.isTicked($0.name) }) else { return }
         var columns: [ImportColumn: Int] = [:]
         for column in ImportColumn.allCases { columns[column] = form.columnIndex(column.name, column.label) }
         guard columns != upload.layout?.columns || upload.columnQuestion != nil else { return }

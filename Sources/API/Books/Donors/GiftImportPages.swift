@@ -123,8 +123,10 @@ struct GiftImportPages: PageGroup {
         guard shown.record.status == .preview else { return true }
         let (id, user, form) = (shown.record.id, try call.user(), call.form)
         let isConfirming = form.text("step") == "confirm" && !form.isTicked("update") && !form.isTicked("next")
-        if isConfirming, form.text("version") != "\(shown.version.rawValue)" { throw DomainError.stale }
         let input = try call.read { GiftImportForm(&$0, of: shown.record) }
+        if isConfirming || input.hasChanges, form.text("version") != "\(shown.version.rawValue)" {
+            throw DomainError.stale
+        }
         var current = shown
         if input.hasChanges {
             try await call.repeating { current = try await imports.correct(id, input.correction, by: user) }

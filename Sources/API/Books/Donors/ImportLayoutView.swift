@@ -29,7 +29,8 @@ struct ImportLayoutView: Sendable {
         columnQuestion = upload.columnQuestion
         columns = uses.map { Self.column($0, of: upload, form) }
         questions = upload.preview.questions.filter { $0.topic != .columns && $0.topic != .values }.map { question in
-            Question(field: question.topic.name, text: question.text, choices: question.choices.map(Self.option))
+            let choices = question.choices.map { Self.option($0, chosen: form.text(question.topic.name)) }
+            return Question(field: question.topic.name, text: question.text, choices: choices)
         }
         // A notation can be changed once it has been answered or derived.
         let (order, mark) = (upload.layout?.dateOrder, upload.layout?.decimalMark)
@@ -55,9 +56,9 @@ struct ImportLayoutView: Sendable {
         }
     }
 
-    private static func option(_ choice: ImportPreview.Choice) -> SelectOption {
+    private static func option(_ choice: ImportPreview.Choice, chosen: String?) -> SelectOption {
         let text = CalendarDate(choice.meaning).map(DonorsText.day) ?? CountText.capital(choice.meaning)
-        return SelectOption(value: choice.answer, text: text, isChosen: false)
+        return SelectOption(value: choice.answer, text: text, isChosen: choice.answer == chosen)
     }
 
     private static func column(_ use: Use, of upload: GiftImport, _ form: Form) -> Column {

@@ -76,10 +76,12 @@ import Testing
             let upload = try await scene.previewStatement(rows, header: "Name,Amount,Date")
             let browser = try await scene.browser()
             var form = try await browser.open(scene.importPage(upload)).form()
+            let stale = form
             form.fields["line-3"] = nil
             let page = try await browser.send(form, ["certifiedElsewhere": "yes"])
             page.text.expect(has: "Nothing is booked yet", "$50 in all")
             expect(try page.form().fields["certifiedElsewhere"] == "yes")
+            expect(try await browser.send(stale, ["update": "on"]).form().fields["line-3"] == nil)
             _ = try await browser.send(page.form())
             try await scene.runJobs()
             expect(try await scene.validGifts() == ["Ada Alder 5000"])

@@ -44,7 +44,5 @@ function update() {
 }
 
 form.addEventListener("change", update);
-// Enter in a donor's field must not confirm the rows below it.
-form.addEventListener("keydown", event => { if (event.key === "Enter" && event.target.matches("input")) event.preventDefault(); });
 // A browser may have restored earlier input.
 addEventListener("pageshow", update);
