@@ -56,13 +56,14 @@ import Testing
             2031-03-03,Unpaid,CHEQUE 417,200.00,Debit,Returned,
             2031-03-04,Interest,INTEREST,1.00,Credit,Posted,\(String(repeating: "x", count: 600))
             2031-03-05,ACH,ADA ALDER,50.00,Credit,Pending,
+            2031-03-06,ACH,CORA CEDAR,,Credit,Posted,
             yesterday,ACH,BEN BIRCH,20.00,Credit,Posted,
             """
         try await TreasurerScene.run { scene in
             var table = try await scene.bankTable()
             try await table.upload(file, to: scene.event)
             #expect(table.rows.map(\.amount) == [-20_000, 100])
-            table.page.text.expect(has: "We could not read 1 row")
+            table.page.text.expect(has: "We could not read 2 rows")
         }
     }
 

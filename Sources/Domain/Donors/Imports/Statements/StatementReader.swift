@@ -24,6 +24,7 @@ struct StatementReader {
     private static let unbookedWords = ImportVocabulary.set(
         "pending declined reverted failed vorgemerkt ausstehend pendiente attente"
     )
+    private static let balanceWords = ImportVocabulary.set("balance saldo anfangssaldo endsaldo kontostand solde")
     /// Some banks put their whole description under `Name`. These words give it away.
     private static let bankWords = ImportVocabulary.set(
         "zelle ach electronic deposit withdrawal pmt payment transfer cheque cheques chq unpaid"
@@ -51,7 +52,7 @@ struct StatementReader {
         guard let cells = row.cells else {
             return failure(nil, "The row has an unclosed quotation mark, or is too long.")
         }
-        guard cells != reader.layout.headers, hasMovedMoney(cells) else { return nil }
+        guard cells != reader.layout.headers, mayHaveMovedMoney(cells) else { return nil }
         do {
             return .line(try entry(cells))
         } catch let error as ImportRowReader.Invalid {
@@ -61,13 +62,15 @@ struct StatementReader {
         }
     }
 
-    private func hasMovedMoney(_ cells: [String]) -> Bool {
-        let amounts = [ImportColumn.amount, .debit].map { reader.cell($0, cells) }
-        let hasAmount = amounts.contains {
-            !ImportRowReader.blanks.contains($0) && TypedAmount.parse($0, in: reader.currency) != .amount(0)
-        }
+    private func mayHaveMovedMoney(_ cells: [String]) -> Bool {
         let status = values(at: statusIndexes, cells).flatMap(\.searchWords)
-        return hasAmount && !status.contains(where: Self.unbookedWords.contains)
+        if status.contains(where: Self.unbookedWords.contains) { return false }
+        let amounts = [ImportColumn.amount, .debit].map { reader.cell($0, cells) }
+            .filter { !ImportRowReader.blanks.contains($0) }
+        if !amounts.isEmpty { return amounts.contains { TypedAmount.parse($0, in: reader.currency) != .amount(0) } }
+        // Its amount may be in a column that is not read, which staff must learn of.
+        return reader.cell(.date, cells).contains(where: \.isNumber)
+            && !cells.flatMap(\.searchWords).contains(where: Self.balanceWords.contains)
     }
 
     private func entry(_ cells: [String]) throws -> StatementEntry {
