@@ -436,12 +436,13 @@ enum Build: String {
         "Simulation", "TransactionExplorer",
     ]
 
-    /// `-Onone`, which compiles in a third of the time: commands, set-up, and what only staff wait for.
+    /// `-Onone`, which compiles in a third of the time: commands, set-up, what only staff wait for, and what mostly
+    /// waits for the store or for another server.
     static let coldModules: Set = [
         "APIAccounts", "APIBooks", "APIConsole", "APIDispatch", "APIDocumentation", "APIOffice", "APIOrganizers",
         "APITestSupport", "DomainCharities", "DomainCommitments", "DomainDonors", "DomainMeetings", "DomainPayments",
-        "DomainSupport", "GalaCertificates", "GalaServer", "GalactlKit", "RaftScripts", "SimulationTestSupport",
-        "TestAssertions",
+        "DomainSimulation", "DomainSupport", "GalaCertificates", "GalaServer", "GalactlKit", "Outbound", "RaftScripts",
+        "SimulationTestSupport", "TestAssertions",
     ]
 
     /// All other modules are optimized for size.
