@@ -82,7 +82,7 @@ extension Clerk {
         // Nothing else may change, which the final comparison checks.
         for line in undone.lines.reversed() where !statements.contains(line) {
             statements.decided.remove(line)
-            if statements.booked.remove(line) != nil { try await noteUndo(of: charity.statement[line]) }
+            if statements.booked.remove(line) != nil { try await noteUndo(of: line) }
         }
         for (person, card) in donors.enumerated() where !card.isComplete {
             guard let id = card.id, try await world.get(world.uri + "/contacts/\(id)").status == 404 else { continue }
@@ -90,21 +90,25 @@ extension Clerk {
         }
     }
 
-    /// What a line has booked stays if staff have built on it since.
-    private func noteUndo(of line: ModelCharity.BankLine) async throws {
+    /// What a line has booked stays if staff have built on it since. A payment then keeps its line decided.
+    private func noteUndo(of number: Int) async throws {
+        let line = charity.statement[number]
         switch line.subject {
         case .transfer(let index):
-            guard let entry = entries[index],
-                try await !listedPayments().contains(where: { $0["id"].plain == entry.id })
-            else { return }
+            guard let entry = entries[index] else { return }
+            if try await listedPayments().contains(where: { $0["id"].plain == entry.id }) {
+                statements.decided.insert(number)
+                statements.booked.insert(number)
+                return
+            }
             guard entry.isOnlyImported else { throw Failure("the undo has removed \(entry.id), on which staff rely") }
             entries[index] = nil
-        case .deposit(let number):
+        case .deposit(let deposit):
             let held = try await items("/deposits").filter { $0["cancelled"] != .bool(true) }.flatMap {
                 $0["gifts"].elements
             }
-            let first = entries[charity.deposits[number].payments[0]]?.id
-            if !held.contains(where: { $0["id"].plain == first }) { enteredDeposits.remove(number) }
+            let first = entries[charity.deposits[deposit].payments[0]]?.id
+            if !held.contains(where: { $0["id"].plain == first }) { enteredDeposits.remove(deposit) }
         case .bounce(let index): entries[index]?.payment.bouncedOn = nil
         case .refund(let index, _):
             let position = entries[index]?.payment.refunds.lastIndex { $0.day == line.day && $0.amount == -line.amount }
