@@ -79,7 +79,8 @@ import Testing
             table.set("decision", of: row, to: row.options.first { $0.text.hasPrefix("Pays") }?.value)
             table.set("rest", of: row, to: "overpayment")
             try await table.confirm()
-            expect(try await Self.dueBack(scene) + [Self.bank(scene)] == [8_000, 8_000])
+            // The undone payment is still listed.
+            expect(try await Self.dueBack(scene).sorted() + [Self.bank(scene)] == [0, 8_000, 8_000])
         }
     }
 }

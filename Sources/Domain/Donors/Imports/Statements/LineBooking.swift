@@ -34,8 +34,11 @@ extension GiftImports {
     }
 
     private static func sentence(_ error: DomainError.Fault) -> String {
+        if error.pointer == "/donorId" {
+            return "This donor has been deleted. Choose another, or leave the field empty."
+        }
         let subjects = [
-            "/name": "donor", "/donorId": "donor", "/eventId": "cause", "/date": "day", "/amount": "amount",
+            "/name": "donor", "/eventId": "cause", "/date": "day", "/amount": "amount",
         ]
         return "The \(subjects[error.pointer] ?? "payment") \(error.detail)."
     }
