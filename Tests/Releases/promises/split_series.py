@@ -35,7 +35,8 @@ def results(player):
         yield f"the parts on the page of {link}", shown, [expected, True]
 
     before, version = kept(), {"If-Match": send("tess", "GET", first).headers["etag"]}
-    send("tess", "PATCH", f"{first}/occurrences/{NEXT}/following?scope=series", {"start": "2080-01-24T10:00"}, **version)
+    following = f"{first}/occurrences/{NEXT}/following?scope=series"
+    send("tess", "PATCH", following, {"start": "2080-01-24T10:00"}, **version)
     yield "what a new weekday keeps", kept(), before
     yield "the minutes", read(first + "/occurrences")["items"][0]["minutes"], "The roof is approved."
     moved = read(f"{later}/occurrences/{MOVED}")
