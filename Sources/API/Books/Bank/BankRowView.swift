@@ -64,7 +64,7 @@ struct BankRowView: Sendable {
             dues.contains(.claim) ? "interest on the claim" : nil,
         ].compactMap(\.self)
         overpayment = excesses.isEmpty ? nil : CountText.capital(excesses.joined(separator: ", or "))
-        donor = DonorField(fields.donor, label: "Donor", of: visit.organization, in: form)
+        donor = DonorField(fields.donor, label: "Donor (empty: none)", of: visit.organization, in: form)
         rowCauses = visit.overview.events.filter { $0.status != .cancelled && $0.currency == row.money.currency }.map {
             let value = $0.id.description
             return SelectOption(value: value, text: $0.details.name, isChosen: value == form.text(fields.cause))
@@ -85,6 +85,10 @@ extension LineOption {
     private static let maxListedItems = 4
 
     fileprivate var text: String {
+        if let whole = entries.first, whole.action == .refund, amount != whole.money.amount {
+            let part = MoneyText.short(Money(-amount, whole.money.currency))
+            return "\(whole.verb) \(whole.summary) · only \(part) of it"
+        }
         guard let first = entries.first, let last = entries.last, first.action == .deposit else {
             return entries.map { "\($0.verb) \($0.summary)" }.joined(separator: " + ")
         }
