@@ -18,6 +18,8 @@ struct SupportFact: Job {
         case answerOverdue = 10
         case closeOverdue = 11
         case undelivered = 12
+        /// Belongs to feature level 7.
+        case handedOver = 13
     }
 
     enum Audience: UInt64, Hashable {

@@ -3,7 +3,7 @@ internal import DomainConfiguration
 internal import DomainCore
 internal import KVStore
 
-/// Returns a former agent's active cases to their teams. It notifies nobody, because there may be hundreds.
+/// Returns a former agent's active cases to their teams, which are notified of those that are not pending.
 enum SupportHandover {
     private static let pageSize = 25
 
@@ -30,19 +30,25 @@ enum SupportHandover {
             var editor = try await SupportCaseEditor(found, settings, in: txn)
             editor.current.assignee = nil
             try editor.record(.edited, by: nil, keepsStatus: true)
+            if found.status == .open { try editor.announce(.handedOver, by: nil, to: .agents) }
             try await editor.save()
         }
     }
 
-    /// Starts the handovers of agents who left at an earlier feature level.
+    /// Unassigns the cases of agents who left at an earlier feature level, without a notification or a history entry.
     static let scan = BackfillScan(Backfill("former-agents", since: .handovers), over: SupportCase.table) {
         rows,
         _,
         database in
         let cases = try rows.map { try ScannedEntry($0).record(SupportCase.self) }
-        for agent in Set(cases.filter(\.status.isActive).compactMap(\.assignee)).sorted() {
+        for seen in cases where seen.status.isActive && seen.assignee != nil {
             _ = try await database.transact { txn in
-                if try await txn.isFormerAgent(agent) { try await txn.handOverWork(of: agent, in: nil) }
+                guard let old = try await txn.supportCase(seen.id)?.record, let agent = old.assignee,
+                    try await txn.isFormerAgent(agent)
+                else { return }
+                var unassigned = old
+                unassigned.assignee = nil
+                try await txn.save(unassigned, replacing: old)
             }
         }
     }

@@ -39,7 +39,7 @@ enum SupportNotices {
         switch news {
         case .created: created
         case .message, .note: message
-        case .assigned, .edited, .waiting, .closed, .reopened, .merged, .undelivered: changed
+        case .assigned, .edited, .waiting, .closed, .reopened, .merged, .undelivered, .handedOver: changed
         case .answerOverdue, .closeOverdue: overdue
         }
     }
@@ -70,6 +70,7 @@ enum SupportNotices {
     private static let changed = template(
         152,
         "case-changed",
+        opening: "{news}.\n\n",
         [
             "assigned": [
                 "The case was assigned to an agent", "Der Fall wurde zugewiesen", "Se ha asignado el caso a un agente",
@@ -94,6 +95,10 @@ enum SupportNotices {
                 "No se ha entregado una respuesta",
                 "Une réponse n’a pas été remise",
             ],
+            "handedOver": [
+                "The case needs a new agent", "Der Fall muss neu zugewiesen werden", "El caso necesita un nuevo agente",
+                "Le dossier doit être réattribué",
+            ],
             held: [
                 "Your reply was held", "Ihre Antwort wurde zurückgehalten", "Se ha retenido su respuesta",
                 "Votre réponse a été retenue",
@@ -109,6 +114,7 @@ enum SupportNotices {
     private static let overdue = template(
         153,
         "case-overdue",
+        opening: "{news}.\n\n",
         [
             "answerOverdue": [
                 "The first answer is overdue", "Die erste Antwort ist überfällig", "La primera respuesta está atrasada",
@@ -122,14 +128,21 @@ enum SupportNotices {
     )
     .exempt(.recipient, .visitor)
 
-    /// - Parameter titles: For each value of the argument `news`, the title in English, German, Spanish and French.
-    private static func template(_ number: UInt64, _ name: String, _ titles: [String: [String]]) -> Notice {
+    /// - Parameters:
+    ///   - opening: Begins a mail that quotes no message.
+    ///   - titles: For each value of the argument `news`, the title in English, German, Spanish and French.
+    private static func template(
+        _ number: UInt64,
+        _ name: String,
+        opening: String = "",
+        _ titles: [String: [String]]
+    ) -> Notice {
         let languages: [Language] = [.english, .german, .spanish, .french]
         let texts = [
             "Open the case for details.", "Einzelheiten finden Sie im Fall.", "Abra el caso para ver los detalles.",
             "Ouvrez le dossier pour les détails.",
         ]
-        let words = texts.map { Notice.Translation("[#{number}] {news}", $0, mail: "{details}\n\n{footer}") }
+        let words = texts.map { Notice.Translation("[#{number}] {news}", $0, mail: opening + "{details}\n\n{footer}") }
         return Notice(number, name, .cases, Dictionary(uniqueKeysWithValues: zip(languages, words)))
             .translating("news", titles.mapValues { Dictionary(uniqueKeysWithValues: zip(languages, $0)) })
     }

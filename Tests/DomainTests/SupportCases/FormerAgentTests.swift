@@ -17,8 +17,6 @@ import Testing
         _ = try await Accounts(services, secrets: SimulatedOutbound(seed: 1)).block(world.gil.user, admin)
         world.model.level = 7
         try await world.backfill()
-        let handlers = [RightsSweep.handler(world.registry), JobHandler.commit(SupportFact.self) { _, _ in { _ in } }]
-        try await JobWorkers(services, JobHandlers(handlers), .init(sleep: { _ in })).drain()
         expect(try await world.list(as: admin) { $0.assignee = .some(nil) }.count == 30)
     }
 }

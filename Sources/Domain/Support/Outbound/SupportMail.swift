@@ -37,7 +37,9 @@ struct SupportMail {
         content.arguments["details"] = agentsReplyAddress == nil ? details : AgentReply.quotingNoteMarks(in: details)
         if agentsReplyAddress != nil { content.replyMarker = AgentReply.marker }
         content.arguments["footer"] = footer
-        let number = mail.text("mailNumber").flatMap { UInt64($0) } ?? 0
+        // Each recipient gets another id, because a mailbox keeps only one mail of an id.
+        let recipient = (mail.user?.rawValue ?? 0).byteSwapped
+        let number = (mail.text("mailNumber").flatMap { UInt64($0) } ?? 0) ^ recipient
         content.messageID = mail.tokens.address(SupportToken.thread, [found.id.rawValue, number])
         content.references = [mail.tokens.address(SupportToken.thread, [found.id.rawValue, 0])].compactMap(\.self)
         content.replyTo = agentsReplyAddress

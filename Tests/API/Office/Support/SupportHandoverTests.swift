@@ -38,7 +38,11 @@ import Testing
                 )
             }
             expect(try await scene.post(claimed + "/claim", as: scene.gil).status == 200)
-            try await scene.pass()
+            expect(
+                try await scene.notices(of: scene.gil).filter { $0.hasSuffix("new agent") } == [
+                    "[#1001] The case needs a new agent"
+                ]
+            )
             expect(
                 try await scene.list("assigneeId", SupportScene.cases, as: scene.gil) == [scene.gil.id, scene.hana.id]
             )

@@ -55,6 +55,20 @@ import Testing
         }
     }
 
+    @Test func eachMailHasItsOwnIDAndSaysWhatHappened() async throws {
+        try await SupportScene.withInbound { scene in
+            try await scene.pass()
+            let path = try await scene.mail("Hello")
+            var ids: Set<String?> = []
+            for address in [ada, "gil@example.org", "hana@example.org"] {
+                ids.insert(try await scene.lastMail(to: address).messageID)
+            }
+            #expect(ids.count == 3)
+            try await scene.post(path + "/close", as: scene.gil)
+            expect(try await scene.lastMail(to: "hana@example.org").text.contains("The case was closed."))
+        }
+    }
+
     @Test func aContactFormIsAnsweredAtItsReplyAddress() async throws {
         try await SupportScene.withInbound { scene in
             let path = try await scene.mail("Hello", from: "web@example.com", "Reply-To: Ada <\(ada)>")
