@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct OfflineMoneyTests {
     /// The short run has each bank's layout, and both countries.
-    private static let seeds = TestTier.seeds("MONEY_SEEDS", short: "1,2,5,6,11,20", long: "1..500")
+    private static let seeds = TestTier.seeds("MONEY_SEEDS", short: "1,2,5,6", long: "1..500")
 
     @Test(.serialized, arguments: seeds) func booksDuesAndDocumentsAgreeWithTheModel(seed: UInt64) async throws {
         try await check(seed) { try await $0.run() }
