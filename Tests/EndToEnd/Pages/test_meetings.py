@@ -108,6 +108,8 @@ def test_a_weekly_meeting_is_created_answered_moved_and_rated(scene):
         guest.navigate("Dates")
         guest.sees("9 am to 10 am", "Moved from", "6 pm to 7 pm")
         guest.navigate("Overview")
+        guest.sees("Please answer again")
+        guest.press("Yes")
         guest.follow("Give feedback")
         guest.page.get_by_label("Very good").check()
         guest.page.get_by_label("Comment").fill("More tea next time")
