@@ -13,7 +13,7 @@ from .test_namespaces import fill
 
 HEIGHT = 844
 ZONE = "Europe/Berlin"
-FIRST_ROW = "main :is(.records > li, .records > tbody > tr):visible"
+FIRST_ROW = "main :is(.records > li, .records > tbody > tr, .bank > tbody > tr):visible"
 
 # Any other page of the sidebar must show a row.
 NO_LISTS = {
@@ -55,6 +55,16 @@ def seed_organization(s):
     fay.post("/v1/reports", own | {"report": query, "format": "csv"})
     timing = {"start": moment(7, 8)[:16], "timeZone": ZONE, "recurrence": "FREQ=WEEKLY", "period": "week"}
     fay.post("/v1/report-schedules", own | timing | {"report": query, "format": "pdf", "recipients": [fay.id]})
+
+
+def seed_statement(scene):
+    """Only the page leaves a line undecided."""
+    file = {"name": "bank.csv", "mimeType": "text/csv", "buffer": b"Date,Name,Amount\n2025-01-14,Cy Cedar,5\n"}
+    with scene.visitor(scene.sample.fay, width=PHONE) as fay:
+        fay.go(f"/organizations/{scene.sample.organization}/bank")
+        fay.page.set_input_files("#file", file)
+        fay.press("Upload")
+        fay.sees("Cy Cedar")
 
 
 def seed_correspondence(s):
@@ -134,6 +144,7 @@ def finding(page, route):
 def test_every_staff_list_shows_its_first_row_on_a_phone(scene):
     s = scene.sample
     seed_organization(s)
+    seed_statement(scene)
     seed_correspondence(s)
     seed_dinner(s)
     seed_console(s)
