@@ -1,6 +1,7 @@
 """A treasurer's journeys through gifts, donors, imports and messages, at phone width."""
 
 import csv
+import datetime
 import io
 import pathlib
 
@@ -200,3 +201,28 @@ def test_a_gift_goes_to_a_suggested_donor(scene):
         tess.press("Record the gift")
         tess.sees("The gift is recorded")
     assert [gift["donor"]["id"] for gift in treasurer.get(f"{api}/gifts")["items"]] == [ada]
+
+
+def test_the_overview_leads_to_the_work_that_waits(scene):
+    treasurer, organization, cause = charity(scene, "overviewer")
+    today = datetime.datetime.now(datetime.UTC).date()
+    for day in (f"{today.year - 1}-03-01", str(today)):
+        cheque = {"eventId": cause, "amount": 20_000, "date": day, "method": "cheque", "donor": {"name": "Ada Alder"}}
+        treasurer.post(f"/v1/organizations/{organization}/offline-gifts", cheque)
+    with scene.visitor(treasurer, width=PHONE) as tess:
+        tess.go(f"/dashboards/{organization}")
+        tess.sees("This year by month", "€400 is in no deposit")
+        scene.inspect(tess, "overview-waiting")
+        tess.follow("Pay in cheques and cash")
+        tess.page.locator("[data-row]").first.check()
+        tess.press("Record the deposit")
+        tess.follow("Correct")
+        tess.page.locator("[data-row]").last.check()
+        scene.inspect(tess, "deposit-correct")
+        tess.press("Save the deposit")
+        tess.sees("€400.00")
+
+        tess.go(f"/organizations/{organization}/donors")
+        tess.follow("top donors")
+        tess.sees("Ada Alder", "400.00")
+        scene.inspect(tess, "top-donors")
