@@ -48,8 +48,8 @@ struct MeetingPages: MeetingPageGroup {
     @Sendable private func showDate(_ call: PageCall) async throws -> PageReply {
         let series = try await visit(call)
         let date = series.date(try call.meetingOccurrence(), call)
-        if date == nil, series.repeats, call.request.isRead {
-            return .redirect(series.current.base + "/dates?missing=1")
+        if date == nil, call.request.isRead {
+            return .redirect(series.current.base + (series.repeats ? "/dates?missing=1" : ""))
         }
         return try await show(date ?? series.next, of: series, call)
     }
