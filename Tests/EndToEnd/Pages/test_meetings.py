@@ -110,6 +110,7 @@ def test_a_weekly_meeting_is_created_answered_moved_and_rated(scene):
         guest.navigate("Overview")
         guest.sees("Please answer again")
         guest.press("Yes")
+        guest.sees("Your answer is saved")
         guest.follow("Give feedback")
         guest.page.get_by_label("Very good").check()
         guest.page.get_by_label("Comment").fill("More tea next time")
