@@ -81,7 +81,11 @@ struct RegisterUpdate: Sendable {
             guard let donor = target.donor, let last = documents.first, last.donor == target.draft?.donor else {
                 continue
             }
-            if try await snapshot.isMisaddressed(last, for: donor) { misaddressed.insert(last.issuedNumber) }
+            // A separation skips a cancelled receipt, and the other donor may have been deleted since.
+            let wasSkipped = !last.isValid && donor.name != nil && last.addressee.map(donor.includes) == false
+            if try await snapshot.isMisaddressed(last, for: donor) || wasSkipped {
+                misaddressed.insert(last.issuedNumber)
+            }
         }
     }
 

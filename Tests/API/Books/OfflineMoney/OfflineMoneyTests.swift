@@ -4,8 +4,8 @@ import Testing
 @testable import APITestSupport
 
 @Suite struct OfflineMoneyTests {
-    /// The short run has each bank's layout, and both countries.
-    private static let seeds = TestTier.seeds("MONEY_SEEDS", short: "1,2,5,6", long: "1..500")
+    /// The short run has each bank's layout, and both countries. Seed 223 restores a receipt after a wrong merge.
+    private static let seeds = TestTier.seeds("MONEY_SEEDS", short: "1,2,5,223", long: "1..500")
 
     @Test(.serialized, arguments: seeds) func booksDuesAndDocumentsAgreeWithTheModel(seed: UInt64) async throws {
         try await check(seed) { try await $0.run() }
