@@ -1,7 +1,8 @@
 /// The queues in which a node's transactions wait to retry, after a conflict on a key that they read and rewrite.
 ///
 /// Only one of them can commit at a time. Retrying together, they would each lock all that they read and abort each other,
-/// so that a burst on a sequence number could exhaust the node. The queues only delay retries, and affect no result.
+/// so that a burst on a sequence number could exhaust the node. Isolation does not depend on the queues. A full
+/// queue, or a long wait, fails a transaction with its conflict.
 struct RetryQueues {
     struct Waiter {
         let lastTick: Int
