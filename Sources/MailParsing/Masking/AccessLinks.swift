@@ -36,6 +36,15 @@ package enum AccessLinks {
 
     package static func masked(text: String) -> String { String(decoding: masked(Array(text.utf8)), as: UTF8.self) }
 
+    /// Returns whether a text has a link whose token was overwritten.
+    package static func hasMaskedLink(_ text: String) -> Bool {
+        let bytes = Array(text.utf8)
+        return bytes.indices.contains { index in
+            let positions = token(ofLinkAt: index, in: bytes)
+            return positions.count { bytes[$0] == UInt8(ascii: "x") } >= minTokenLength
+        }
+    }
+
     private static func masked(_ bytes: [UInt8], depth: Int) -> [UInt8] {
         var result = bytes
         var index = 0

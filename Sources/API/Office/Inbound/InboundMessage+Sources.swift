@@ -20,7 +20,12 @@ extension InboundMessage {
         language = mail.language.flatMap { Language(rawValue: $0) }
         readAgentReply = { text in
             let reply = MarkedReply(text, marker: AgentReply.marker)
-            return AgentReply(text: reply.text, hasMarker: reply.hasMarker, isDoubtful: reply.isDoubtful)
+            return AgentReply(
+                text: reply.text,
+                hasMarker: reply.hasMarker,
+                isDoubtful: reply.isDoubtful,
+                hasMaskedLink: AccessLinks.hasMaskedLink(reply.text)
+            )
         }
         wantsAcknowledgement = !mail.refusesReplies
     }

@@ -2,6 +2,7 @@ internal import APIFrame
 internal import APIPlatform
 internal import DomainSupport
 internal import KVStore
+internal import MailParsing
 
 /// The agents' pages for telephone calls and held mail.
 struct SupportIntakePages: SimplePageGroup {
@@ -98,7 +99,7 @@ struct SupportIntakePages: SimplePageGroup {
         let actor = try call.actor()
         try actor.require(.agent)
         if let id = call.form.text("answer").flatMap({ SupportCaseID($0) }) {
-            return try await release(id, .answer(call.read { $0.supportText("The answer") }), call)
+            return try await release(id, .answer(call.read(Self.readAnswer)), call)
         }
         if let id = call.form.text("release").flatMap({ SupportCaseID($0) }) {
             return try await release(id, .note, call)
@@ -109,6 +110,14 @@ struct SupportIntakePages: SimplePageGroup {
         }
         for id in ids { try await call.repeating { try await platform.supportInbound.discard(id, by: actor) } }
         return .redirect(Self.heldPath)
+    }
+
+    private static func readAnswer(_ form: inout Form) -> String {
+        let text = form.supportText("The answer")
+        if AccessLinks.hasMaskedLink(text) {
+            form.refuse("text", "The answer", "The link with “xxx” no longer works. Paste it again, or remove it.")
+        }
+        return text
     }
 
     private func release(
@@ -133,6 +142,9 @@ struct SupportIntakePages: SimplePageGroup {
         case .spam: "The mail server has marked it as spam."
         case .unclearQuotation:
             "It is an agent’s answer that seems to quote another email. The requester did not get it."
+        case .maskedLink:
+            "It is an agent’s answer with a personal link, which was masked. The requester did not get it."
+
         }
     }
 }

@@ -9,11 +9,20 @@ package struct AgentReply: Sendable {
     let hasMarker: Bool
     /// Whether ``text`` may be incomplete, or have words that are not meant for the requester.
     let isDoubtful: Bool
+    /// Whether ``text`` has an access link, which was masked on arrival and no longer works.
+    let hasMaskedLink: Bool
 
-    package init(text: String, hasMarker: Bool, isDoubtful: Bool) {
+    package init(text: String, hasMarker: Bool, isDoubtful: Bool, hasMaskedLink: Bool = false) {
         self.text = text
         self.hasMarker = hasMarker
         self.isDoubtful = isDoubtful
+        self.hasMaskedLink = hasMaskedLink
+    }
+
+    /// Why an agent must review the text before the requester gets it.
+    var reasonToHold: HeldMail.Reason? {
+        if isDoubtful { return .unclearQuotation }
+        return hasMaskedLink ? .maskedLink : nil
     }
 
     /// Returns whether ``noteMark`` is on a line without `>`. A notification has it only in quotation marks, because

@@ -19,6 +19,7 @@ package struct HeldMail: Record, Hashable {
         /// This and later reasons belong to feature level 7.
         case spam = 7
         case unclearQuotation = 8
+        case maskedLink = 9
 
         package var name: String {
             switch self {
@@ -30,6 +31,8 @@ package struct HeldMail: Record, Hashable {
             case .report: "report"
             case .spam: "spam"
             case .unclearQuotation: "unclear-quotation"
+            case .maskedLink: "masked-link"
+
             }
         }
     }

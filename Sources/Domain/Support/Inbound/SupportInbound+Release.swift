@@ -87,7 +87,7 @@ extension SupportInbound.Release {
         case .note: .note
         case .answer: .answer
         case .asWritten:
-            held.reason == .unverifiedAgent && !held.isNote && !message.agentReply.isDoubtful ? .answer : .note
+            held.reason == .unverifiedAgent && !held.isNote && message.agentReply.reasonToHold == nil ? .answer : .note
         }
     }
 }

@@ -101,8 +101,8 @@ package final class SupportInbound: Sendable {
     private func doubt(about message: InboundMessage, as kind: SupportMessage.Kind) -> HeldMail.Reason? {
         guard kind != .request else { return nil }
         let reply = message.agentReply
-        if kind == .answer, reply.isDoubtful {
-            return services.database.level >= .heldAnswers ? .unclearQuotation : .unverifiedAgent
+        if kind == .answer, let reason = reply.reasonToHold {
+            return services.database.level >= .heldAnswers ? reason : .unverifiedAgent
         }
         // A person's reply quotes the notification or asks for a note. An out-of-office reply does neither.
         return message.isRedirected && !reply.hasMarker && !message.isMarkedAsNote ? .automaticReply : nil

@@ -162,6 +162,18 @@ import Testing
         }
     }
 
+    @Test func anAccessLinkInAChatIsMasked() async throws {
+        try await FileWorld.run { world async throws in
+            let link = "https://example.org/rsvps/" + String(repeating: "secret", count: 7)
+            let body = #"{"id": "1", "from": "@ada", "subject": "\#(link)", "text": "\#(link)"}"#
+            let response = try await world.inbound(body, type: "application/json")
+            let found = try await world.read(#require(response.json["caseId"].string.flatMap { SupportCaseID($0) }))
+            for text in [found.record.subject, found.messages[0].text] {
+                text.expect(has: "/rsvps/xxx", lacks: "secret")
+            }
+        }
+    }
+
     @Test func anUnsignedMailIsRefusedBeforeItsSizeIsLookedAt() async throws {
         try await FileWorld.run { world async throws in
             let headers: HTTPFields = [.authorization: "", .contentType: "message/rfc822", .contentLength: "99999999"]

@@ -193,6 +193,32 @@ import Testing
         }
     }
 
+    @Test func anAnswerWithAnAccessLinkIsHeldUntilTheLinkWorks() async throws {
+        try await SupportScene.withInbound { scene in
+            try await scene.pass()
+            let path = try await scene.raise()
+            let to = "To: \(try await scene.lastMail(to: gil).replyTo?.address ?? "")"
+            let answer = "Open https://example.org/rsvps/" + String(repeating: "secret", count: 7)
+            try await scene.mail("Quoted\n\n> \(AgentReply.marker)\n> \(answer)", from: gil, to)
+            let id = try await scene.hold("From: \(gil)\n\(to)\n\n\(answer)")
+            try await expectEqual(scene.list("reason", SupportScene.held, as: scene.gil), ["masked-link"])
+            try await expectEqual(scene.lastMail(to: gil).subject, "[#1001] Your reply was held")
+
+            let browser = try await scene.browser(of: scene.gil)
+            let form = try await browser.open("/support/held").form()
+            let refused = try await browser.send(form, ["answer": id, "text": AccessLinks.masked(text: answer)])
+            refused.text.expect(has: "Paste it again")
+            _ = try await browser.send(form, ["answer": id, "text": answer])
+
+            let unverified = try await scene.hold("From: gil@example.net\n\(to)\n\n\(answer)")
+            try await scene.post("\(SupportScene.held)/\(unverified)/release", as: scene.gil)
+            try await expectEqual(
+                scene.list("text", path + "/messages", as: scene.jo),
+                ["About Help", "Quoted", answer]
+            )
+        }
+    }
+
     @Test func heldAnswersAreReleasedIntoTheirCase() async throws {
         try await SupportScene.withInbound { scene in
             try await scene.pass()
