@@ -209,6 +209,27 @@ import Testing
         }
     }
 
+    @Test func aLocaleNeedsLevelSevenAndIsErased() async throws {
+        try await World.run { world in
+            world.model.level = 6
+            let id = try await world.create("2027-03-09T10:00")
+            try await world.invite(["berta"], to: id)
+            var reply = MeetingReply(answer: .accepted)
+            reply.locale = AttendeeLocale(language: .german, timeZone: "Asia/Tokyo")
+            _ = try await world.meetings.answer(reply, as: .user(world.berta, of: id))
+            try await expectEqual(world.attendees(of: id).map(\.locale), [nil])
+
+            world.model.level = 7
+            _ = try await world.meetings.answer(reply, as: .user(world.berta, of: id))
+            try await expectEqual(world.attendees(of: id).map(\.locale), [reply.locale])
+
+            let personalData = world.registry[PersonalData.self]
+            _ = try await personalData.beginErasure(of: world.berta, by: world.berta)
+            while try await !personalData.continueErasure(of: world.berta) {}
+            try await expectEqual(world.attendees(of: id).map(\.locale), [nil])
+        }
+    }
+
     @Test func guestsAreErasedOnceNoOrganizerCanSeeThem() async throws {
         try await World.run { world in
             let addresses = ["earlier", "removed", "returning", "archived", "staying"].map { $0 + "@example.org" }
