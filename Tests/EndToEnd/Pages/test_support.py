@@ -175,11 +175,17 @@ def test_a_question_is_answered_merged_and_reopened(scene, hana, width):
         ask(kim, address, second)
         open_support(agent)
         agent.follow(second)
+        agent.page.get_by_label("Internal note").check()
+        agent.page.get_by_label(guide("Your message")).fill("Asked twice.")
         agent.expand(guide("Merge into another case"))
         agent.page.get_by_label(guide("The other case")).fill(number)
         agent.press(guide("Merge"), exact=True)
         arrives(agent, "It is on its way.")
         arrives(agent, f"About: {second}")
+        assert agent.page.input_value("#text") == "Asked twice."
+        assert agent.page.get_by_label("Internal note").is_checked()
+        scene.inspect(agent, "a merged case with a draft")
+
 
         open_support(agent)
         agent.page.get_by_label(f"Select case {number}").check()

@@ -3,7 +3,11 @@
 const LIFETIME_MS = 3600000;
 const note = document.querySelector("script[data-unsaved]").dataset.unsaved;
 const session = document.querySelector("[name=token]")?.value;
+const wasRedirected = performance.getEntriesByType("navigation")[0]?.redirectCount !== 0;
 const storageKey = "drafts " + location.pathname;
+// A form that leaves its page for good names, in `data-moves-drafts`, the fields that continue on the next page.
+const MOVED_KEY = "drafts moved";
+
 
 const controls = () => Array.from(document.querySelectorAll("form[method=post] :is(input, textarea, select)[name]"))
   .filter(control => !control.matches("[type=hidden], [type=password], [type=file], [data-row][name^=select-], [autocomplete=one-time-code]"));
@@ -21,12 +25,18 @@ function isEdited(control) {
   return control.selectedIndex !== Math.max(0, Array.from(control.options).findIndex(option => option.defaultSelected));
 }
 
-function store(sent) {
-  const entries = controls().filter(isEdited).map(control => control.form === sent
+function store(key, candidates, sent) {
+  const entries = candidates.filter(isEdited).map(control => control.form === sent
     ? { key: keyOf(control), wasSent: true }
     : { key: keyOf(control), value: control.value, checked: control.checked, digest: baselineOf(control).get(control.name) });
   const action = new URL(sent.getAttribute("action") ?? "", location.href).href;
-  sessionStorage.setItem(storageKey, JSON.stringify({ session, action, until: Date.now() + LIFETIME_MS, entries }));
+  sessionStorage.setItem(key, JSON.stringify({ session, action, until: Date.now() + LIFETIME_MS, entries }));
+}
+
+function storeAll(sent) {
+  store(storageKey, controls(), sent);
+  const moved = controls().filter(control => sent.dataset.movesDrafts?.split(" ").includes(control.name));
+  if (moved.length) store(MOVED_KEY, moved, sent);
 }
 
 function restore(control, entry) {
@@ -39,9 +49,9 @@ function restore(control, entry) {
   for (let part = control.closest("details"); part; part = part.parentElement.closest("details")) part.open = true;
 }
 
-function restoreAll() {
-  const drafts = JSON.parse(sessionStorage.getItem(storageKey));
-  sessionStorage.removeItem(storageKey);
+function restoreAll(key) {
+  const drafts = JSON.parse(sessionStorage.getItem(key));
+  sessionStorage.removeItem(key);
   if (!drafts || drafts.session !== session || drafts.until < Date.now()) return;
   const all = controls(), forms = new Set();
   for (const entry of drafts.entries) {
@@ -50,7 +60,7 @@ function restoreAll() {
     if (!entry.wasSent) {
       restore(control, entry);
       forms.add(control.form);
-    } else if (performance.getEntriesByType("navigation")[0]?.redirectCount === 0 && location.href === drafts.action) {
+    } else if (!wasRedirected && location.href === drafts.action) {
       refused.add(entry.key);
     }
   }
@@ -64,8 +74,9 @@ function discardAll() {
 }
 
 // An error page in between has the same address, and leaves the entries waiting.
-if (controls().length) restoreAll();
+if (controls().length) restoreAll(storageKey);
+if (wasRedirected) restoreAll(MOVED_KEY); else sessionStorage.removeItem(MOVED_KEY);
 addEventListener("submit", ({ target, defaultPrevented }) => {
   if (target.getAttribute("action")?.endsWith("/sign-out")) discardAll();
-  else if (!defaultPrevented && controls().length) store(target);
+  else if (!defaultPrevented && controls().length) storeAll(target);
 });
