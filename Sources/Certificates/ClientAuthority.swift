@@ -41,7 +41,7 @@ package struct ClientAuthority: Sendable {
         return (files.certificate, files.key)
     }
 
-    /// Returns the API key that a certificate's common names stand for.
+    /// Returns the API key that a certificate's common names map to.
     static func apiKey(named names: [String]) -> UInt64? {
         guard let id = names.first.flatMap({ UInt64($0.dropFirst(namePrefix.count)) }) else { return nil }
         return names == ["\(namePrefix)\(id)"] ? id : nil

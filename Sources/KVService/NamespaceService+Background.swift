@@ -84,7 +84,7 @@ extension NamespaceService {
         return backlog == .urgent && !isSiteBusy ? .zero : Self.measurementInterval
     }
 
-    /// Stores what this node's watches have noted, and sweeps the namespaces whose first partition it leads.
+    /// Stores the quiet periods of this node's watches, and sweeps the namespaces whose first partition it leads.
     private func recordQuietRanges() async throws {
         var due = database.now + shared.quietInterval
         while true {

@@ -28,7 +28,7 @@ struct DeferredRange {
         // The puts return nothing, and the read must not wait for credit while it holds some.
         outcome.memory = []
         let timestamp = outcome.timestamp
-        // Any other error would tell the client that nothing has changed.
+        // Any other error would imply that nothing has changed.
         guard let (found, memory) = try? await retryingDuringOutage({ try await read(at: timestamp, in: view) }) else {
             throw EtcdError.timedOut
         }

@@ -44,7 +44,7 @@ extension Gateway {
             let result = StepResult(content: content, followsWrite: true)
             return Reply(answer: result.answer(header: header(revision), revision: revision), memory: holding.memory)
         } catch _ where deletion.mayHaveDeleted {
-            // Any other error would tell the client that nothing has changed.
+            // Any other error would imply that nothing has changed.
             throw EtcdError.timedOut
         }
     }

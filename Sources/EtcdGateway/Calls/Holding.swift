@@ -3,7 +3,7 @@ internal import KVService
 /// The memory for a response that is built whole, from its namespace's share.
 ///
 /// A response's size is known only after reading it, and calls that waited with half a response could deadlock. So a call
-/// that runs out of credit drops what it has read, waits for several times as much, and starts again.
+/// that runs out of credit discards its partial result, waits for several times as much, and starts again.
 final class Holding {
     private struct Shortage: Error {
         let neededBytes: Int

@@ -250,7 +250,7 @@ final class GRPCStream {
     }
 
     private func writeLast(_ frame: HTTP2Frame.FramePayload) {
-        // The reset tells the client to stop sending (RFC 9113, section 8.1). It must not overtake the frame.
+        // The reset stops the client's upload (RFC 9113, section 8.1). It must not overtake the frame.
         let sent = isInputOpen ? loop.makePromise(of: Void.self) : nil
         sent?.futureResult.assumeIsolated().whenSuccess {
             if self.isInputOpen { self.connection.write(.rstStream(.noError), on: self.id) }

@@ -1,6 +1,6 @@
 internal import KVStore
 
-/// One round of storing a namespace's ``QuietRecord``s. What a round fails to store, the watches note again.
+/// One round of storing a namespace's ``QuietRecord``s. After a failure, the watches report them again.
 struct QuietRecorder {
     private static let batchSize = 100
     /// Larger records are read and written alone.

@@ -1,7 +1,7 @@
-/// Reads a link in an unparsed mail, through what mail programs and link checkers do to it: quoted-printable, percent
+/// Reads a link in an unparsed mail, through the encodings of mail clients and link checkers: quoted-printable, percent
 /// encoding, encoded words, UTF-16, wrapped lines and Gmail's `<wbr>`.
 struct LinkScanner {
-    /// Bounds what is skipped between two characters, which keeps the scan of a mail linear.
+    /// Bounds the gap between two characters, which keeps the scan of a mail linear.
     private static let gapLimit = 20
     private static let wordBreak = Array("<wbr>".utf8)
 

@@ -1,4 +1,4 @@
-/// Finds what a user has typed into a form, so that an error page can show it for copying.
+/// Extracts the user's input from a form, so that an error page can show it for copying.
 ///
 /// A request does not say which kind of control sent a field, so the names are looked up in the templates. A new hidden
 /// field is therefore left out without being listed here.

@@ -57,7 +57,7 @@ extension InboundMessage {
 }
 
 extension ParsedMail {
-    /// Masks a mail's access links, and parses the result. Every mail that somebody can read later passes through here.
+    /// Masks a mail's access links, and parses the result. Every stored mail passes through here.
     static func receiving(_ bytes: [UInt8]) async throws -> (mail: ParsedMail, original: [UInt8]) {
         guard let received = try await MailParser.shared.parse(bytes) else {
             throw Problem.overloaded("Too many mails are waiting to be read.")

@@ -1,6 +1,6 @@
 import NIOHTTP1
 
-/// Asks for the users who were erased after a backup, and erases them in the restored cluster.
+/// Prompts for the users who were erased after a backup, and erases them in the restored cluster.
 struct RepeatedErasures {
     let dialogue: Dialogue
     /// Each request connects anew, because the operator's token can expire while they search.

@@ -1,13 +1,13 @@
 package import DomainCore
 
-/// What the bank says about a line. It is stored only while the line is open or left out.
+/// The bank's description of a line. It is stored only while the line is open or left out.
 package struct BankText: Record, Hashable, CustomStringConvertible {
     static let erased = BankText(substitute: "Text removed with a deleted donor", reference: nil)
 
     let payer: String?
     let purpose: String?
     let reference: String?
-    /// Whether it stands in for the bank's words. An open line gets those back if its file comes again.
+    /// Whether it is a placeholder. Another upload of an open line's file restores the description.
     private(set) var isSubstitute = false
     package var unknownFields = UnknownFields()
 

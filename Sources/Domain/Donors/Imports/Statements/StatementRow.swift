@@ -17,7 +17,7 @@ package struct LineAnswer: Hashable, Sendable {
     /// Whether a gift, or leaving the line out, is preselected for this payer's later lines.
     package var remembers: Bool
 
-    /// Tells a repeated request from a colleague's other decision. It is keyed, because it covers a typed name.
+    /// Distinguishes a retry from a colleague's other decision. It is keyed, because it covers a typed name.
     func fingerprint(_ key: LineKey) -> UInt64 {
         let remainder =
             switch rest {
