@@ -19,6 +19,7 @@ import re
 import threading
 import time
 
+from Backup.test_plans import answer
 from harness import Client, Cluster, Sandbox, gift, say, wait_for
 
 
@@ -89,6 +90,8 @@ def finalize(cluster, level):
     cluster.run("galactl upgrade finalize", code=1, words="node 2 is down")
     cluster[2].start()
     time.sleep(1)
+    _, screen = answer(cluster, "galactl upgrade finalize", "no")
+    assert "A rollback is then impossible." in screen and "nothing was changed" in screen, screen
     cluster.run("galactl upgrade status", words=f"level {level} is available: galactl upgrade finalize")
     began = time.monotonic()
     cluster.run("galactl upgrade finalize")
