@@ -20,6 +20,7 @@ package final class MailParser: Sendable {
             let original = AccessLinks.masked(bytes)
             var mail = ParsedMail(original)
             mail.maskDecodedLinks()
+            mail.hasMaskedFile = mail.files.contains { AccessLinks.hasMaskedLink($0.content) }
             return (mail, original)
         }
     }

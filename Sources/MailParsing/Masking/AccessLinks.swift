@@ -32,30 +32,32 @@ package enum AccessLinks {
     private static let depthLimit = 4
 
     /// Takes linear time. For mail, servers call ``MailParser/parse(_:)``.
-    package static func masked(_ bytes: [UInt8]) -> [UInt8] { masked(bytes, depth: 0) }
+    package static func masked(_ bytes: [UInt8]) -> [UInt8] { masked(bytes, depth: 0) { _ in } }
 
     package static func masked(text: String) -> String { String(decoding: masked(Array(text.utf8)), as: UTF8.self) }
 
-    /// Returns whether a text has a link whose token was overwritten.
-    package static func hasMaskedLink(_ text: String) -> Bool {
-        let bytes = Array(text.utf8)
-        return bytes.indices.contains { index in
-            let positions = token(ofLinkAt: index, in: bytes)
-            return positions.count { bytes[$0] == UInt8(ascii: "x") } >= minTokenLength
+    /// Returns whether a text or an attached mail has a link whose token was overwritten.
+    package static func hasMaskedLink(_ bytes: [UInt8]) -> Bool {
+        var isFound = false
+        _ = masked(bytes, depth: 0) { token in
+            if token.count(where: { $0 == UInt8(ascii: "x") }) >= minTokenLength { isFound = true }
         }
+        return isFound
     }
 
-    private static func masked(_ bytes: [UInt8], depth: Int) -> [UInt8] {
+    private static func masked(_ bytes: [UInt8], depth: Int, onToken: ([UInt8]) -> Void) -> [UInt8] {
         var result = bytes
         var index = 0
         var endOfRun = 0
         while index < bytes.count {
             switch bytes[index] {
             case UInt8(ascii: "/"), UInt8(ascii: "%"), UInt8(ascii: "="):
-                for position in token(ofLinkAt: index, in: bytes) { result[position] = UInt8(ascii: "x") }
+                let positions = token(ofLinkAt: index, in: bytes)
+                if !positions.isEmpty { onToken(positions.map { bytes[$0] }) }
+                for position in positions { result[position] = UInt8(ascii: "x") }
             case UInt8(ascii: "\n"), UInt8(ascii: "?"):
                 guard index >= endOfRun, depth < depthLimit, let run = Base64Run(after: index, in: bytes) else { break }
-                let content = masked(run.content, depth: depth + 1)
+                let content = masked(run.content, depth: depth + 1, onToken: onToken)
                 if content != run.content { run.write(content, to: &result) }
                 endOfRun = run.end
             default: break

@@ -107,6 +107,11 @@ def test_a_support_case_is_raised_discussed_and_closed(scene, hana):
         assert agent.text().count("Yes, it will.") == 1, "a message is shown twice"
 
         agent.press("Close the case")
+        jo.page.get_by_label("Comment").fill("Quick help")
+        jo.press("Reopen the case")
+        jo.sees("not saved yet", "Quick help")
+        scene.inspect(jo, "a comment whose form is gone")
+        agent.press("Close the case")
         jo.page.get_by_label("5", exact=True).check()
         jo.press("Rate this case")
         jo.sees("Closed", "Rated 5 of 5")
@@ -177,6 +182,9 @@ def test_a_question_is_answered_merged_and_reopened(scene, hana, width):
         agent.follow(second)
         agent.page.get_by_label("Internal note").check()
         agent.page.get_by_label(guide("Your message")).fill("Asked twice.")
+        agent.press(guide("Save without sending"))
+        agent.page.reload()
+
         agent.expand(guide("Merge into another case"))
         agent.page.get_by_label(guide("The other case")).fill(number)
         agent.press(guide("Merge"), exact=True)

@@ -24,7 +24,7 @@ extension InboundMessage {
                 text: reply.text,
                 hasMarker: reply.hasMarker,
                 isDoubtful: reply.isDoubtful,
-                hasMaskedLink: AccessLinks.hasMaskedLink(reply.text)
+                hasMaskedLink: mail.hasMaskedFile || AccessLinks.hasMaskedLink(Array(reply.text.utf8))
             )
         }
         wantsAcknowledgement = !mail.refusesReplies

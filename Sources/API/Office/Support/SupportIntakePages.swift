@@ -75,12 +75,12 @@ struct SupportIntakePages: SimplePageGroup {
         let page = try await platform.supportInbound.held(call.page(limit: Self.pageSize), for: call.actor())
         let now = try await platform.services.database.snapshot().timestamp.instant
         let rows = page.items.map(\.record).map { held in
-            let isOpen = call.form.text("answer") == held.id.description
+            let isOpen = call.form.text("answer") ?? call.form.text("release") == held.id.description
             return HeldView.Row(
                 id: held.id.description,
                 sender: held.sender.address ?? "",
                 subject: held.subject.isEmpty ? "(no subject)" : held.subject,
-                excerpt: isOpen ? call.form.text("text") ?? "" : held.excerpt,
+                excerpt: isOpen ? call.form.text("text") ?? held.excerpt : held.excerpt,
                 reason: Self.words(for: held.reason),
                 original: "/files/\(held.original)",
                 at: Moment(held.createdAt, now: now),
@@ -102,7 +102,8 @@ struct SupportIntakePages: SimplePageGroup {
             return try await release(id, .answer(call.read(Self.readAnswer)), call)
         }
         if let id = call.form.text("release").flatMap({ SupportCaseID($0) }) {
-            return try await release(id, .note, call)
+            let text = call.form.isTicked("text") ? try call.read { $0.supportText("The note") } : nil
+            return try await release(id, .note(text), call)
         }
         let ids = (call.form.text("discard") ?? "").split(separator: " ").compactMap { SupportCaseID(String($0)) }
         guard (1...Self.pageSize).contains(ids.count) else {
@@ -114,7 +115,7 @@ struct SupportIntakePages: SimplePageGroup {
 
     private static func readAnswer(_ form: inout Form) -> String {
         let text = form.supportText("The answer")
-        if AccessLinks.hasMaskedLink(text) {
+        if AccessLinks.hasMaskedLink(Array(text.utf8)) {
             form.refuse("text", "The answer", "The link with “xxx” no longer works. Paste it again, or remove it.")
         }
         return text
@@ -143,7 +144,7 @@ struct SupportIntakePages: SimplePageGroup {
         case .unclearQuotation:
             "It is an agent’s answer that seems to quote another email. The requester did not get it."
         case .maskedLink:
-            "It is an agent’s answer with a personal link, which was masked. The requester did not get it."
+            "It is an agent’s answer whose text or files had a personal link, which is now masked. The requester did not get it."
 
         }
     }

@@ -9,7 +9,7 @@ package struct AgentReply: Sendable {
     let hasMarker: Bool
     /// Whether ``text`` may be incomplete, or have words that are not meant for the requester.
     let isDoubtful: Bool
-    /// Whether ``text`` has an access link, which was masked on arrival and no longer works.
+    /// Whether ``text`` or a file has an access link, which was masked on arrival and no longer works.
     let hasMaskedLink: Bool
 
     package init(text: String, hasMarker: Bool, isDoubtful: Bool, hasMaskedLink: Bool = false) {

@@ -8,7 +8,9 @@ extension SupportInbound {
     package enum Release: Sendable {
         /// An answer if only its sender was in doubt, and otherwise a note.
         case asWritten
-        case note
+        /// A note with the releasing agent's text, or else the mail's.
+        case note(String?)
+
         /// An answer with the text that the releasing agent has reviewed.
         case answer(String)
     }
@@ -40,7 +42,10 @@ extension SupportInbound {
                 }
                 let kind = release.kind(of: held, message)
                 message = message.fromAgent(as: kind)
-                if case .answer(let text) = release { message.replyText = text }
+                switch release {
+                case .answer(let text), .note(let text?): message.replyText = text
+                case .asWritten, .note(nil): break
+                }
                 match = InboundMatcher.Match(caseID: found.id, author: .user(actor.user), kind: kind)
             } else if held.reason == .spam {
                 match = try await matcher.match(message, snapshot)

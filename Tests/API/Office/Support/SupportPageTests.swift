@@ -47,6 +47,19 @@ import Testing
         }
     }
 
+    @Test func aDraftSurvivesAColleaguesMerge() async throws {
+        try await SupportScene.run { scene in
+            _ = try await scene.raise()
+            let address = "/support/cases/" + SupportScene.id(in: try await scene.raise())
+            let gil = try await Self.browser(of: scene.gil, scene)
+            let hana = try await Self.browser(of: scene.hana, scene)
+            let form = try await gil.open(address).form()
+            _ = try await hana.send(hana.open(address).form(), ["step": "merge", "into": "1001"])
+            let page = try await gil.send(form, ["text": "Unfinished", "save": "yes"])
+            page.html.expect(has: "Unfinished", "not sent yet", lacks: "<textarea")
+        }
+    }
+
     @Test func aRequesterAndTwoAgentsWorkOnACase() async throws {
         try await SupportScene.run { scene in
             let jo = try await Self.browser(of: scene.jo, scene)

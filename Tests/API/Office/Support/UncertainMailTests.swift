@@ -219,6 +219,33 @@ import Testing
         }
     }
 
+    @Test(arguments: [6, 7] as [FeatureLevel]) func anAnswerWithAnAccessLinkInAFileIsHeld(
+        level: FeatureLevel
+    ) async throws {
+        try await SupportScene.withInbound { scene in
+            scene.server.backend.level = level
+            try await scene.pass()
+            _ = try await scene.raise()
+            let mail = """
+                From: \(gil)
+                To: \(try await scene.lastMail(to: gil).replyTo?.address ?? "")
+                Content-Type: multipart/mixed; boundary=outer
+
+                --outer
+
+                Here it is
+                --outer
+                Content-Disposition: attachment; filename=invitation.txt
+
+                https://example.org/rsvps/\(String(repeating: "secret", count: 7))
+                --outer--
+                """
+            _ = try await scene.hold(mail)
+            let reason = level == 7 ? "masked-link" : "unverified-agent"
+            try await expectEqual(scene.list("reason", SupportScene.held, as: scene.gil), [reason])
+        }
+    }
+
     @Test func heldAnswersAreReleasedIntoTheirCase() async throws {
         try await SupportScene.withInbound { scene in
             try await scene.pass()
@@ -234,6 +261,10 @@ import Testing
             let edited = try await scene.hold("From: \(gil)\n\(to)\n\nYes\n\n> A secret")
             let browser = try await scene.browser(of: scene.gil)
             _ = try await browser.send(browser.open("/support/held").form(), ["answer": edited, "text": "Yes"])
+            let noted = try await scene.hold("From: \(gil)\n\(to)\n\nPerhaps\n\n> A secret")
+            _ = try await browser.send(browser.open("/support/held").form(), ["release": noted, "text": "Ask Hana"])
+            try await expectEqual(scene.lastMessage(path)["text"].string, "Ask Hana")
+
             try await expectEqual(
                 scene.list("text", path + "/messages", as: scene.jo),
                 ["About Help", "From home", "Yes"]

@@ -5,7 +5,7 @@ const note = document.querySelector("script[data-unsaved]").dataset.unsaved;
 const session = document.querySelector("[name=token]")?.value;
 const wasRedirected = performance.getEntriesByType("navigation")[0]?.redirectCount !== 0;
 const storageKey = "drafts " + location.pathname;
-// A form that leaves its page for good names, in `data-moves-drafts`, the fields that continue on the next page.
+// After a form with `data-moves-draft`, the unsent message continues on the next page.
 const MOVED_KEY = "drafts moved";
 
 
@@ -18,25 +18,36 @@ const baselineOf = control => new URLSearchParams(control.form.elements.baseline
 // A form that is shown again, as after a refusal or a preview, has the user's entries as its defaults.
 const refused = new Set();
 
+// A form's `data-draft` selects the controls of an unsent message. They stay together, so that it keeps its recipient.
+function isDraft(control) {
+  const selector = control.form.dataset.draft;
+  return selector && control.matches(selector) && control.form.querySelector("textarea").value;
+}
+
 function isEdited(control) {
-  if (refused.has(keyOf(control))) return true;
+  if (refused.has(keyOf(control)) || isDraft(control)) return true;
   if (isBox(control)) return control.checked !== control.defaultChecked;
   if (!control.options) return control.value !== control.defaultValue;
   return control.selectedIndex !== Math.max(0, Array.from(control.options).findIndex(option => option.defaultSelected));
 }
 
-function store(key, candidates, sent) {
-  const entries = candidates.filter(isEdited).map(control => control.form === sent
-    ? { key: keyOf(control), wasSent: true }
-    : { key: keyOf(control), value: control.value, checked: control.checked, digest: baselineOf(control).get(control.name) });
+const entryOf = control => ({
+  key: keyOf(control),
+  value: control.value,
+  checked: control.checked,
+  digest: baselineOf(control).get(control.name),
+  isText: control.matches("textarea, [name^=file-]:checked"),
+});
+
+function store(key, edited, sent) {
+  const entries = edited.map(control => control.form === sent ? { key: keyOf(control), wasSent: true } : entryOf(control));
   const action = new URL(sent.getAttribute("action") ?? "", location.href).href;
-  sessionStorage.setItem(key, JSON.stringify({ session, action, until: Date.now() + LIFETIME_MS, entries }));
+  sessionStorage.setItem(key, JSON.stringify({ session, storageKey, action, until: Date.now() + LIFETIME_MS, entries }));
 }
 
 function storeAll(sent) {
-  store(storageKey, controls(), sent);
-  const moved = controls().filter(control => sent.dataset.movesDrafts?.split(" ").includes(control.name));
-  if (moved.length) store(MOVED_KEY, moved, sent);
+  store(storageKey, controls().filter(isEdited), sent);
+  if ("movesDraft" in sent.dataset) store(MOVED_KEY, controls().filter(isDraft), sent);
 }
 
 function restore(control, entry) {
@@ -49,15 +60,28 @@ function restore(control, entry) {
   for (let part = control.closest("details"); part; part = part.parentElement.closest("details")) part.open = true;
 }
 
+const element = (name, properties) => Object.assign(document.createElement(name), properties);
+const warning = () => element("p", { className: "note warn", role: "status", textContent: note });
+
+// Shows, for copying, the texts and file names whose controls are no longer on the page.
+function showOrphans(entries) {
+  const texts = entries.map(entry => element("bdi", { className: "saved-text", textContent: entry.value }));
+  const part = element("div", { className: "slim" });
+  part.append(warning(), ...texts);
+  document.querySelector("main").prepend(part);
+}
+
 function restoreAll(key) {
   const drafts = JSON.parse(sessionStorage.getItem(key));
   sessionStorage.removeItem(key);
   if (!drafts || drafts.session !== session || drafts.until < Date.now()) return;
-  const all = controls(), forms = new Set();
+  sessionStorage.removeItem(drafts.storageKey);
+  const all = controls(), forms = new Set(), orphans = [];
   for (const entry of drafts.entries) {
     const [control, duplicate] = all.filter(control => keyOf(control) === entry.key);
-    if (!control || duplicate) continue;
-    if (!entry.wasSent) {
+    if (!control || duplicate) {
+      if (entry.isText && entry.value) orphans.push(entry);
+    } else if (!entry.wasSent) {
       restore(control, entry);
       forms.add(control.form);
     } else if (!wasRedirected && location.href === drafts.action) {
@@ -65,8 +89,10 @@ function restoreAll(key) {
     }
   }
   for (const form of forms) {
-    form.querySelector(":scope > :not([type=hidden], .hidden)").before(Object.assign(document.createElement("p"), { className: "note warn", role: "status", textContent: note }));
+    form.querySelector(":scope > :not([type=hidden], .hidden)").before(warning());
   }
+  if (orphans.length) showOrphans(orphans);
+
 }
 
 function discardAll() {
