@@ -26,7 +26,8 @@ import Testing
             try expectEqual(fixture.restored(at: checkpoint), fixture.cluster.rows(at: checkpoint))
         }
         let index = try fixture.history().index()
-        expect(try fixture.histories().count == 1 && index.fulls == [checkpoints[0]])
+        try expectEqual(fixture.histories().count, 1)
+        expectEqual(index.fulls, [checkpoints[0]])
         #expect(index.windows == [checkpoints[0]...checkpoints[8]])
         #expect(
             index.plan(at: checkpoints[4] - 1)?.timestamp == checkpoints[3] && index.plan(at: checkpoints[0] - 1) == nil
@@ -78,10 +79,12 @@ import Testing
         let follower = fixture.follower()
         try await fixture.step(follower)
         let last = try await fixture.step(follower)
-        expect(try history.index().fulls == [first] && fixture.health().state == .verified)
+        try expectEqual(history.index().fulls, [first])
+        try expectEqual(fixture.health().state, .verified)
         expect(try fixture.reaches(last, fixture.restore()))
         expect(try fixture.reaches(second, fixture.restore("--at", BackupTime.text(of: second))))
-        expect(try fixture.restoreSettings("--at", "\(second)") == "released" && fixture.restoreSettings() == "new")
+        try expectEqual(fixture.restoreSettings("--at", "\(second)"), "released")
+        try expectEqual(fixture.restoreSettings(), "new")
     }
 
     @Test func theHeaderStopsEarlierReleasesFromTheFirstNameThatTheyWouldOverlook() async throws {
@@ -127,7 +130,8 @@ import Testing
         fixture.cluster.state.withLock { $0.failsPages = true }
         for _ in 0..<2 { try await fixture.step(follower) }
         let history = try fixture.history()
-        expect(try fixture.record().restorable.rawValue == before && fixture.health().state == .late)
+        try expectEqual(fixture.record().restorable.rawValue, before)
+        try expectEqual(fixture.health().state, .late)
         #expect(throws: Failure.self) { try fixture.restore() }
 
         fixture.cluster.state.withLock { $0.failsPages = false }
@@ -135,7 +139,8 @@ import Testing
         let (healed, last) = (try await fixture.step(follower), try await fixture.step(follower))
         try expectEqual(history.index().windows, [first...before, healed...last])
         try expectEqual(fixture.restored(at: last), fixture.cluster.rows(at: last))
-        expect(try fixture.record().restorable.rawValue == healed && fixture.health().state == .verified)
+        try expectEqual(fixture.record().restorable.rawValue, healed)
+        try expectEqual(fixture.health().state, .verified)
         let restored = try fixture.restore("--at", inGap)
         #expect(fixture.reaches(before, restored) && restored.said.contains("1 h 0 min before --at"))
     }
@@ -153,17 +158,17 @@ import Testing
         if isFollowerRestarted { follower = fixture.follower() }
         let diverged = try await fixture.step(follower)
         #expect(fixture.cluster.state.withLock { $0.isHeld })
-        expect(try original.index().end == last && fixture.restored(at: last, from: original) == expected)
-        expect(
-            try fixture.history().id != original.id
-                && fixture.restored(at: diverged) == fixture.cluster.rows(at: diverged)
-        )
+        try expectEqual(original.index().end, last)
+        try expectEqual(fixture.restored(at: last, from: original), expected)
+        expect(try fixture.history().id != original.id)
+        try expectEqual(fixture.restored(at: diverged), fixture.cluster.rows(at: diverged))
 
         func choose(_ arguments: String...) throws -> String? {
             try RestorePointOptions.parse(arguments).choose(in: fixture.destination, prefersNewest: false)?.0.id
         }
         #expect(throws: Failure.self) { try choose() }
-        expect(try choose("--history", original.id) == original.id && choose("--at", "\(last)") == original.id)
+        try expectEqual(choose("--history", original.id), original.id)
+        try expectEqual(choose("--at", "\(last)"), original.id)
     }
 
     @Test func theLatestFollowerTakesOverAndTheOtherStandsBy() async throws {
@@ -174,8 +179,10 @@ import Testing
         try await expectEqual(fixture.step(first), taken)
         fixture.cluster.advance(seconds: 61)
         let last = try await fixture.step(first)
-        expect(try last > taken && fixture.restored(at: last) == fixture.cluster.rows(at: last))
-        expect(try fixture.histories().count == 1 && !fixture.cluster.state.withLock { $0.isHeld })
+        expect(last > taken)
+        try expectEqual(fixture.restored(at: last), fixture.cluster.rows(at: last))
+        try expectEqual(fixture.histories().count, 1)
+        expect(!fixture.cluster.state.withLock { $0.isHeld })
     }
 
     @Test func retentionKeepsTheNewestFullBackupsAndOtherHistories() async throws {

@@ -47,12 +47,14 @@ import Testing
         try FileManager.default.moveItem(atPath: folder, toPath: away)
         for writes in [50, 1, 0] {
             await #expect(throws: Failure.self) { try await fixture.step(follower, writes: writes) }
-            expect(try fixture.destination.names().isEmpty && fixture.health().state == .unverified)
+            expect(try fixture.destination.names().isEmpty)
+            try expectEqual(fixture.health().state, .unverified)
         }
         try FileManager.default.moveItem(atPath: away, toPath: folder)
         try await fixture.step(follower)
         let last = try await fixture.step(follower)
-        expect(try fixture.history().index().windows == [first...last] && fixture.health().state == .verified)
+        try expectEqual(fixture.history().index().windows, [first...last])
+        try expectEqual(fixture.health().state, .verified)
         expect(try fixture.reaches(last, fixture.restore()) && fixture.cluster.state.withLock { $0.damage.isEmpty })
     }
 
@@ -63,9 +65,11 @@ import Testing
         let history = try fixture.history()
         try history.log.remove(#require(history.log.names().last { $0.hasSuffix(".log") }))
         let repaired = try await fixture.step(follower)
-        expect(try fixture.health().state == .damaged && history.index().fulls.last == repaired)
+        try expectEqual(fixture.health().state, .damaged)
+        try expectEqual(history.index().fulls.last, repaired)
         try await fixture.step(follower)
-        expect(try fixture.health().state == .verified && fixture.cluster.state.withLock { $0.damage.count } == 1)
+        try expectEqual(fixture.health().state, .verified)
+        expectEqual(fixture.cluster.state.withLock { $0.damage.count }, 1)
     }
 
     @Test(arguments: [false, true])
@@ -117,13 +121,15 @@ import Testing
         let (first, second) = (fixture.follower(), fixture.follower(to: offsite))
         for _ in 0..<2 {
             let last = try await fixture.step(first)
-            expect(try await fixture.step(second) == last && offsite.names().isEmpty)
+            try await expectEqual(fixture.step(second), last)
+            expect(try offsite.names().isEmpty)
         }
         fixture.cluster.state.withLock { $0.level = BackupStatus.destinationsLevel }
         for _ in 0..<2 {
             for follower in [first, second] { try await fixture.step(follower) }
         }
-        expect(try fixture.health().state == .verified && fixture.health(of: offsite).state == .verified)
+        try expectEqual(fixture.health().state, .verified)
+        try expectEqual(fixture.health(of: offsite).state, .verified)
     }
 
     // MARK: Copies of the cluster
@@ -139,7 +145,8 @@ import Testing
         fixture.cluster.state.withLock { [snapshot] in $0 = snapshot }
 
         let diverged = try await fixture.step(paused)
-        expect(try fixture.cluster.state.withLock { $0.isHeld } && original.index().end == last)
+        expect(fixture.cluster.state.withLock { $0.isHeld })
+        try expectEqual(original.index().end, last)
         expect(try fixture.reaches(diverged, fixture.restore("--history", fixture.history().id)))
     }
 
@@ -154,10 +161,12 @@ import Testing
             clone.write(12)
             try await fixture.step(follower, writes: 0)
         }
-        expect(try original.index().end == first && fixture.histories().count == 2)
+        try expectEqual(original.index().end, first)
+        try expectEqual(fixture.histories().count, 2)
 
         let last = try await fixture.step(fixture.follower())
-        expect(try fixture.history().id == original.id && !fixture.cluster.state.withLock { $0.isHeld })
+        try expectEqual(fixture.history().id, original.id)
+        expect(!fixture.cluster.state.withLock { $0.isHeld })
         try expectEqual(fixture.restored(at: last), fixture.cluster.rows(at: last))
     }
 }

@@ -89,7 +89,9 @@ import Testing
         let before = try await figures()
         try await Backfills(Database(model), capabilities: Capabilities.all).complete()
         try await expectEqual(Database(model).snapshot().state(of: .offlineSums), .readable)
-        expect(try await figures() == before && !before.lines.isEmpty)
+        let after = try await figures()
+        #expect(after == before)
+        expect(!before.lines.isEmpty)
     }
 
     @Test func receiptsKeepTheirNumbersInTheRegister() async throws {

@@ -63,7 +63,8 @@ import Testing
         try await expectEqual(fixture.record().follower, restarted.id)
         try root.folder("settings").remove("core")
         try await settle(restarted)
-        expect(try fixture.health().state == .verified && fixture.restoreSettings() == "second")
+        try expectEqual(fixture.health().state, .verified)
+        try expectEqual(fixture.restoreSettings(), "second")
     }
 
     @Test(arguments: [nil, 10, 64])
@@ -77,7 +78,8 @@ import Testing
         expect(try isUnverified(naming: "no longer holds"))
         try root.write(original, to: "key")
         let last = try await settle(follower)
-        expect(try fixture.health().state == .verified && fixture.reaches(last, fixture.restore()))
+        try expectEqual(fixture.health().state, .verified)
+        expect(try fixture.reaches(last, fixture.restore()))
     }
 
     @Test func verifyNamesACutFileOfSettings() async throws {
@@ -101,7 +103,8 @@ import Testing
         expect(try isUnverified(naming: "403") && fixture.reaches(last, fixture.restore()))
         try root.remove("cap")
         try await settle(follower, after: 600)
-        expect(try fixture.health().state == .verified && fixture.history().fulls().count == 1)
+        try expectEqual(fixture.health().state, .verified)
+        try expectEqual(fixture.history().fulls().count, 1)
         expect(fixture.cluster.state.withLock { $0.damage.isEmpty })
     }
 
@@ -138,7 +141,8 @@ import Testing
             for follower in [second, original] { try await settle(follower, after: 10) }
         }
         let state = fixture.cluster.state.withLock { $0 }
-        expect(state.records.count == 2 && state.records.values.allSatisfy { $0.verified != nil })
+        expectEqual(state.records.count, 2)
+        expect(state.records.values.allSatisfy { $0.verified != nil })
         expect(state.damage.isEmpty && !state.isHeld)
     }
 

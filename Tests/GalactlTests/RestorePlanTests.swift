@@ -135,7 +135,8 @@ import Testing
 
         let (third, last) = (try await fixture.makeFull(follower), try await fixture.step(follower))
         try prune.run()
-        expect(try history.index().windows == [third...last] && history.fulls() == [third])
+        try expectEqual(history.index().windows, [third...last])
+        try expectEqual(history.fulls(), [third])
         expect(try fixture.reaches(last, fixture.restore()))
     }
 
@@ -156,7 +157,8 @@ import Testing
         }
         let history = try fixture.history()
         let secrets = try checkpoints[2...].map { try fixture.restoreSettings("--at", "\($0)") }
-        expect(try secrets == ["second", "third", "third", "deleted"] && history.settingsVersions().count == 3)
+        expectEqual(secrets, ["second", "third", "third", "deleted"])
+        try expectEqual(history.settingsVersions().count, 3)
 
         try fixture.cut(#require(fixture.paths(in: history.settingsFolder).last))
         #expect(refusal { try fixture.restoreSettings() }.hasSuffix("add --allow-earlier"))

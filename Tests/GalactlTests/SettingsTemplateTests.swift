@@ -42,7 +42,8 @@ import Testing
         let folder = try fixture.join(on: machine, settings: source.map { fixture.first.root + $0 })
         expectPresentSettings(in: folder)
         try expectNoForeignKey(in: folder)
-        expect(folder.settings["node", "id"] == .number(4) && folder.files["setup/other-nodes.json"] == nil)
+        expectEqual(folder.settings["node", "id"], .number(4))
+        expectNil(folder.files["setup/other-nodes.json"])
     }
 
     @Test func anotherClusterOfTheSameNameIsNoSource() throws {
@@ -57,7 +58,8 @@ import Testing
         try fixture.first.changeSettings { $0["data", "directory"] = .text("data") }
         try fixture.write("entries", to: "data/log", on: fixture.first)
         let files = try fixture.join(on: fixture.second, settings: fixture.first.root + "/etc/gala").files
-        expect(files["data/log"] == nil && files["accounts.json"] == .init(text: "present"))
+        expectNil(files["data/log"])
+        expectEqual(files["accounts.json"], .init(text: "present"))
     }
 
     @Test func secretsFromOutsideTheFolderAreIncluded() throws {
@@ -108,8 +110,10 @@ import Testing
         try fixture.export().apply(to: fixture.second)
         let after = try fixture.folder("2/etc/gala")
         expectPresentSettings(in: after)
-        expect(after.files["binary"] == binary && after.files["node.key"] == before.files["node.key"])
-        expect(after.settings.scalars["memory"] == .text("2GiB") && after.settings["node", "id"] == .number(2))
+        expectEqual(after.files["binary"], binary)
+        expectEqual(after.files["node.key"], before.files["node.key"])
+        expectEqual(after.settings.scalars["memory"], .text("2GiB"))
+        expectEqual(after.settings["node", "id"], .number(2))
         expectNil(after.settings.sections["webhooks"])
     }
 
@@ -147,7 +151,8 @@ import Testing
         try fixture.export().apply(to: fixture.second)
         let files = try fixture.folder("2/etc/gala").files
         expectEqual(files["backup/key"], .init(text: runsBackup ? "own key" : "present"))
-        expect(files.values.contains(.init(text: "own key")) && (files["backup/settings@other"] != nil) == runsBackup)
+        expect(files.values.contains(.init(text: "own key")))
+        expectEqual((files["backup/settings@other"] != nil), runsBackup)
     }
 
     // MARK: Restoring
@@ -157,7 +162,8 @@ import Testing
         try fixture.restored().writeSingleNode(to: machine.root + "/etc/gala")
         let folder = try fixture.folder("9/etc/gala")
         expectPresentSettings(in: folder)
-        expect(try Machines(machine).ownHost == "10.0.0.1" && folder.settings["cluster", "peers"]?.members.count == 1)
+        try expectEqual(Machines(machine).ownHost, "10.0.0.1")
+        expectEqual(folder.settings["cluster", "peers"]?.members.count, 1)
         expectEqual(folder.files["admin.json"]?.decoded(Credentials.self)?.endpoint, "https://127.0.0.1:7001")
     }
 
@@ -168,7 +174,8 @@ import Testing
             let folder = try fixture.folder("restored/\(number)")
             expectPresentSettings(in: folder)
             try expectNoForeignKey(in: folder)
-            expect(folder.settings["cluster", "id"] == .text(cluster.id) && cluster.id != "gala")
+            expectEqual(folder.settings["cluster", "id"], .text(cluster.id))
+            expect(cluster.id != "gala")
             expectEqual(folder.settings["node", "id"], .number(number))
             expectEqual(folder.files["admin.json"]?.decoded(Credentials.self)?.password, number == 1 ? "present" : nil)
             try expectEqual(

@@ -45,7 +45,8 @@ struct CertificateMaintenanceTests {
         try expectEqual(maintenance(afterDays: 760).renew(), [])
         try expectEqual(maintenance(afterDays: days).renew(), nodes.map(\.certificate))
         for node in nodes { try node.verify(now: Date() + 1_500 * 86_400) }
-        expect(try nodes.allSatisfy(hasAllHosts) && nodes.map { try $0.contents().key } == keys)
+        expect(nodes.allSatisfy(hasAllHosts))
+        try expectEqual(nodes.map { try $0.contents().key }, keys)
         try expectEqual(
             FileManager.default.attributesOfItem(atPath: nodes[0].certificate)[.posixPermissions] as? Int,
             0o640

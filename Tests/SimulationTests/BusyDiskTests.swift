@@ -105,7 +105,8 @@ import Testing
         let light = try (0..<3).map { try write(key($0, inNamespace: 2)) }
         let site = try (0..<3).map { try write([KeySpace.domain, 0, 0, $0], bytes: 5_000) }
         cluster.run(seconds: 0.2)
-        expect((light + site).allSatisfy(\.isCommitted) && heavy.count(where: \.isCommitted) == 1)
+        expect((light + site).allSatisfy(\.isCommitted))
+        expectEqual(heavy.count(where: \.isCommitted), 1)
         cluster.run(seconds: 3.5)
         expect(heavy.allSatisfy(\.isCommitted))
         #expect(late.result == .failure(.overloaded))

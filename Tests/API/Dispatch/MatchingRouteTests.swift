@@ -80,7 +80,8 @@ import Testing
             try await expectEqual(api.post(offer + "/accept", as: berta).status, 404)
             try await expectEqual(api.post(offer + "/decline", as: api.alan).json["status"].string, "declined")
             let order = try await api.post(api.offer(to: berta) + "/accept", as: berta).json
-            expect(try await api.me(berta)["order"]["id"] == order["id"] && order["code"] == .null)
+            try await expectEqual(api.me(berta)["order"]["id"], order["id"])
+            expectEqual(order["code"], .null)
             let matched = try await api.get(request, as: api.rita).json
             #expect(matched["status"].string == "matched" && matched["offers"].int == 2)
             #expect(matched["orderId"] == order["id"])

@@ -82,7 +82,8 @@ import Testing
             expectEqual(ranges.map { $0[4] }, Array(1...30))
             expect(ranges.allSatisfy { $0.list(2)[0][2] == replies[0].revision })
             let repeated = try await client.call("KV/Txn", Self.contender("lock/0"))
-            expect(repeated[2] == 0 && repeated.list(3).count == 1)
+            expectEqual(repeated[2], 0)
+            expectEqual(repeated.list(3).count, 1)
         }
     }
 
@@ -92,7 +93,8 @@ import Testing
             let mutex = try Self.step(Self.contender("lock/1"))
             expectEqual(DeferredRange(mutex, in: view)?.transaction.contendedKey, Array("lock/1".utf8))
             let semaphore = try Self.step(Self.contender("lock/1", limit: 0))
-            expect(DeferredRange(semaphore, in: view) == nil && semaphore.contendedKey == Array("lock/".utf8))
+            expectNil(DeferredRange(semaphore, in: view))
+            expectEqual(semaphore.contendedKey, Array("lock/".utf8))
         }
     }
 

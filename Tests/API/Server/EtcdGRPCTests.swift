@@ -228,7 +228,8 @@ import Testing
             client.send(bytes: bytes, on: stream, isLast: true)
             for id in ids {
                 let response = try await client.next(on: stream)
-                expect(response[2] == id && response[3] == (id == lease ? 600 : 0))
+                expectEqual(response[2], id)
+                expectEqual(response[3], (id == lease ? 600 : 0))
             }
             try await expectNil(client.end(of: stream))
         }

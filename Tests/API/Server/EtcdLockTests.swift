@@ -20,7 +20,8 @@ import Testing
 
             let released = try await client.unlock("job/mutex")
             let held = try await client.next(on: firstCall)
-            expect(held.text(2) == "job/" + String(first, radix: 16) && held.revision >= released)
+            expectEqual(held.text(2), "job/" + String(first, radix: 16))
+            expect(held.revision >= released)
             try await expectEqual(client.next(on: client.lock(first)).text(2), held.text(2), "the holder may repeat")
             let revoked = try await client.revoke(first)
             expect(try await client.next(on: secondCall).revision >= revoked)

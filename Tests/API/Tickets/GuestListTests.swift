@@ -69,7 +69,8 @@ import Testing
             func words() throws -> Int {
                 try world.server.backend.contents.count { try KeyReader($0.key).table == .extended(31) }
             }
-            expect(try await evening.names(matching: "ada").count == 2 && words() > 0)
+            try await expectEqual(evening.names(matching: "ada").count, 2)
+            expect(try words() > 0)
             try await expectEqual(world.client.send(.delete, "/v1/users/\(evening.ada.id)").status, 204)
             try await world.runJobs(after: .seconds(60))
             try expectEqual(words(), 0)

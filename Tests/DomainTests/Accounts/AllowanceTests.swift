@@ -13,7 +13,8 @@ import Testing
         _ = try await Fixture().services.database.transact { txn async throws in
             expect(try await allowance.take(7, at: start, txn))
             expect(try await !allowance.take(4, at: start, txn))
-            expect(try await allowance.remaining(at: start, txn) == (3, end))
+            let remaining = try await allowance.remaining(at: start, txn)
+            #expect(remaining == (3, end))
             expect(try await allowance.take(3, at: Instant(milliseconds: 86_400_004), txn))
             try await expectEqual(txn.bytes(key.bytes), [1, 2, 5, 4, 10])
             expect(try await Allowance(key: key, limit: 5).isUsedUp(at: start, txn))

@@ -76,7 +76,8 @@ import Testing
             #expect(attendees.map(\.answer) == [.accepted, .invited] && attendees[0].isOutdated(in: later))
             let shortened = MeetingFact.Change.shortened(from: World.local("2027-03-09T18:00"), isContinued: true)
             try await expectEqual(world.facts(), [.invited([ids[0], ids[1]]), shortened])
-            expect(try await world.view(id).meeting.next == later.id && later.previous == id)
+            try await expectEqual(world.view(id).meeting.next, later.id)
+            expectEqual(later.previous, id)
         }
     }
 

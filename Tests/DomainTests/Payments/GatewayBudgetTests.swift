@@ -84,7 +84,8 @@ import Testing
         try await node.pass(1)
         #expect(world.calls.count == 2)
         try await node.pass(15)
-        expect(try await stored(payment).nextAction != nil && world.sessions().count == 1)
+        expect(try await stored(payment).nextAction != nil)
+        expectEqual(world.sessions().count, 1)
     }
 
     @Test func aSlowNodeDoesNotRepeatACreationWhoseClaimExpires() async throws {
@@ -105,7 +106,8 @@ import Testing
             _ = try await read(payment, as: .forwardingPage)
         }
         #expect(hasStalled.withLockedValue { $0 })
-        expect(try await stored(payment).nextAction != nil && world.sessions().count == 1)
+        expect(try await stored(payment).nextAction != nil)
+        expectEqual(world.sessions().count, 1)
     }
 
     @Test func aSessionWhoseCommitFailedIsStoredByTheNextReader() async throws {
@@ -235,7 +237,8 @@ import Testing
         let (waiting, leaving) = (try await checkout(101), try await checkout(102))
         try await expectEqual(node.payments.cancel(leaving.id, by: leaving.payer).status, .declined)
         try await node.pass(15)
-        expect(try await stored(waiting).nextAction != nil && world.sessions().count == 2)
+        expect(try await stored(waiting).nextAction != nil)
+        expectEqual(world.sessions().count, 2)
     }
 
     @Test func noTurnIsStoredBeforeTheUpgrade() async throws {

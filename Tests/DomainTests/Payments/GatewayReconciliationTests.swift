@@ -287,7 +287,8 @@ extension CardPlatform {
             try await gift()
             world.perform(.payOutAutomatically(currency: "USD", isReconciled: true), at: platform.now)
             try await expectEqual(platform.reconcile().differences, [])
-            expect(try await platform.balance(.gatewayClearing) == -2_000 && world.balance(usd) == 2_000)
+            try await expectEqual(platform.balance(.gatewayClearing), -2_000)
+            expectEqual(world.balance(usd), 2_000)
         }
         expect(await platform.payments.incidents.open().isEmpty)
     }

@@ -61,12 +61,14 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
 
     @Test func theNewestPositionCountsFor120Seconds() throws {
         try report(1, ago: 20)
-        expect(try report(2, ago: 30) == .ignored && report(3, ago: 20) == .applied)
+        try expectEqual(report(2, ago: 30), .ignored)
+        try expectEqual(report(3, ago: 20), .applied)
         backend.advance(by: .seconds(100))
         #expect(first.position(of: ada)?.point.latitude == 3)
         #expect(first.position(of: ada)?.ageSeconds(at: first.now) == 120)
         backend.advance(by: .seconds(1))
-        expect(try first.position(of: ada) == nil && Array(first.nearest(to: point(3, 8), withinMeters: 9)).isEmpty)
+        expectNil(first.position(of: ada))
+        expect(try Array(first.nearest(to: point(3, 8), withinMeters: 9)).isEmpty)
         first.removeExpired()
         #expect(first.counts == (0, 0) && backend.contents.isEmpty)
     }
@@ -128,7 +130,8 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         #expect(second.merge(delayed))
         first.erase(ada)
         #expect(second.merge(try #require(first.takeMessage(for: 2))) && second.merge(delayed))
-        expect(try second.position(of: ada) == nil && Array(second.nearest(to: point(1, 8), withinMeters: 9)).isEmpty)
+        expectNil(second.position(of: ada))
+        expect(try Array(second.nearest(to: point(1, 8), withinMeters: 9)).isEmpty)
         try expectEqual(report(1), .ignored)
     }
 

@@ -139,9 +139,11 @@ import Testing
         let id = try await world.request()
         try await world.pass(steps: 2)
         try await world.pass(.seconds(3 * 86_400 - 60))
-        expect(try await world.report(id).status == .ready && world.count(.reportParts) > 0)
+        try await expectEqual(world.report(id).status, .ready)
+        expect(world.count(.reportParts) > 0)
         try await world.pass(.seconds(120))
-        expect(try await world.report(id).status == .expired && world.count(.reportParts) == 0)
+        try await expectEqual(world.report(id).status, .expired)
+        expectEqual(world.count(.reportParts), 0)
         await #expect { try await world.file(id) } throws: { ($0 as? DomainError)?.code == "expired" }
         try await world.pass(.seconds(366 * 86_400))
         #expect(world.count(.reports) == 0 && world.count(.reportsOfOrganizations) == 0)

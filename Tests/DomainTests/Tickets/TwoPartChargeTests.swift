@@ -61,7 +61,8 @@ import Testing
 
     @Test func oneChargePaysBothAndEachIsRefundedAlone() async throws {
         try await pay()
-        expect(try await both(\.received) == [15_000, 5_000] && platform.world.charges().map(\.amount) == [20_000])
+        try await expectEqual(both(\.received), [15_000, 5_000])
+        expectEqual(platform.world.charges().map(\.amount), [20_000])
         try await expectEqual(both(\.fees), [150, 50])
         try await expectEqual(
             platform.refund(gift().id, .init(event: event, amount: 5_001)).refusal,
@@ -115,7 +116,8 @@ import Testing
         try await pay()
         try await platform.bring(event, to: .cancelled)
         try await platform.pass(60)
-        expect(try await gift().status == .declined && platform.world.charges().map(\.refunded) == [20_000])
+        try await expectEqual(gift().status, .declined)
+        expectEqual(platform.world.charges().map(\.refunded), [20_000])
         try await expectEqual(both { $0.received + $0.fees }, [0, 0])
         try await expectEqual(platform.breaches(), [])
     }
@@ -144,7 +146,8 @@ import Testing
         let part = try await snapshot.money(of: [gift])[gift.legs[0].transfer]
         #expect(part?.chargedBack == 2_000 && part?.fee == 425)
         try await expectEqual(snapshot.returns(of: reservation()).chargedBack, 6_000)
-        expect(try await snapshot.returns(of: gift).chargedBack == 2_000 && gift.disputed == 2_000)
+        try await expectEqual(snapshot.returns(of: gift).chargedBack, 2_000)
+        expectEqual(gift.disputed, 2_000)
         let node = platform.node
         let documents = DocumentContents(platform.services, donations: node.donations, tickets: node.tickets.holders)
         try await expectEqual(documents.receipt(of: gift.id, for: buyer, isPrivileged: false).returned, 2_000)

@@ -49,7 +49,7 @@ import Testing
             let first = Int(random.next() % UInt64(Self.keyCount))
             let read = { () throws in
                 guard round.isMultiple(of: 2) else {
-                    return expect(try engine.value(of: key(first)) == rows[key(first)])
+                    return try expectEqual(engine.value(of: key(first)), rows[key(first)])
                 }
                 let iterator = try engine.iterator(over: KeyRange(key(first), key(first + 12)))
                 let isReversed = round.isMultiple(of: 4)

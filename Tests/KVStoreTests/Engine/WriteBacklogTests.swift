@@ -40,7 +40,8 @@ import Testing
             try trio.live(2)
         }
         let core = try #require(follower.store?.replicas[partition]?.core)
-        expect(trio.applied(follower) == before && core.cachedBytes <= 4_000)
+        expectEqual(trio.applied(follower), before)
+        expect(core.cachedBytes <= 4_000)
         follower.engine?.writeBacklog = WriteBacklog()
         try trio.live(20)
         #expect(trio.applied(follower) == trio.applied(leader))

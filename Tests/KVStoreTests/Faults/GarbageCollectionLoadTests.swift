@@ -77,13 +77,14 @@ import Testing
         for timestamp in UInt64(10)..<30 { try machine.step(once(at: timestamp, draft(.put("k\(timestamp)", "1")))) }
         try machine.step(once(at: 30, draft(.put("k29", "2"))))
         try machine.step(collect(40, records: .max / 4, from: cursor(.records), limit: 5))
-        expect(try (rows(5, fixture), rows(6, fixture)) == (1, 16))
+        try expectEqual([rows(5, fixture), rows(6, fixture)], [1, 16])
         try machine.step(collect(40, from: cursor(.versions), limit: 5))
-        expect(try (rows(5, fixture), rows(6, fixture)) == (0, 16))
+        try expectEqual([rows(5, fixture), rows(6, fixture)], [0, 16])
         #expect(machine.facts.sweep == nil)
         let stored = try #require(try open(fixture.engine).facts.recordSweep)
         try machine.step(collect(40, from: stored))
-        expect(try rows(6, fixture) == 0 && machine.facts.recordSweep == nil)
+        try expectEqual(rows(6, fixture), 0)
+        expectNil(machine.facts.recordSweep)
     }
 
     @Test func aPassGetsBeyondAKeyWhoseVersionsExpireAsFastAsTheyAreRemoved() throws {
@@ -116,10 +117,10 @@ import Testing
         if isDeletedLate { try machine.step(once(at: 30, draft(.delete("a")))) }
         try machine.step(collect(35, from: try #require(machine.facts.sweep)))
         // A version that was added behind the cursor must not be uncovered.
-        expect(try (rows(4, fixture), rows(5, fixture)) == (isDeletedLate ? (1, 1) : (0, 0)))
+        try expectEqual([rows(4, fixture), rows(5, fixture)], isDeletedLate ? [1, 1] : [0, 0])
         try expectNil(machine.at(35, "a"))
         try machine.step(collect(35, from: cursor(.versions)))
-        expect(try (rows(4, fixture), rows(5, fixture)) == (0, 0))
+        try expectEqual([rows(4, fixture), rows(5, fixture)], [0, 0])
     }
 
     @Test func everyCursorThatIsReadIsWrittenAsItWas() {

@@ -60,36 +60,41 @@ import Testing
 
     @Test func allLocksOfAPartAreOneRowThatSurvivesASnapshot() throws {
         let part = draft(start: 1, reads: ["r"], ranges: [("s", "t")], .add("n", 1), .put("o", "1"), .insert("p", "1"))
-        expect(try machine.step(packed(1, part)) == .prepared && intentRows() == 1)
+        try expectEqual(machine.step(packed(1, part)), .prepared)
+        try expectEqual(intentRows(), 1)
         let copy = try copyBySnapshot()
         for replica in [machine, copy] {
             for key in ["n", "o", "p", "r", "s1"] {
                 try expectEqual(replica.step(once(at: 5, draft(.delete(key))))?.blocker, "\(key) by 1")
             }
             try expectEqual(batch((1, 9), in: replica), .transaction(.done))
-            expect(try replica.range("m", "z", at: 9) == ["n=11@9", "o=1@9", "p=1@9"] && replica.at(8, "o") == "0@1")
+            try expectEqual(replica.range("m", "z", at: 9), ["n=11@9", "o=1@9", "p=1@9"])
+            try expectEqual(replica.at(8, "o"), "0@1")
         }
-        expect(try machine.checksum() == copy.checksum() && intentRows() == 0)
+        try expectEqual(machine.checksum(), copy.checksum())
+        try expectEqual(intentRows(), 0)
         try expectEqual(machine.step(packed(1, part)), committed(9))
     }
 
     @Test func aPartThatIsTooLargeForOneRowOfASnapshotIsNotPacked() throws {
         let value = String(repeating: "x", count: 600_000)
-        expect(
-            try machine.step(packed(1, draft(.put("p", value), .put("q", value)))) == .prepared && intentRows() == 2
-        )
+        try expectEqual(machine.step(packed(1, draft(.put("p", value), .put("q", value)))), .prepared)
+        try expectEqual(intentRows(), 2)
         try expectEqual(copyBySnapshot().intents.count, 1)
-        expect(try machine.step(resolve(1, anchor: "p", committed: 9)) == .done && intentRows() == 0)
+        try expectEqual(machine.step(resolve(1, anchor: "p", committed: 9)), .done)
+        try expectEqual(intentRows(), 0)
     }
 
     @Test func intentsOfAnEarlierLevelAreResolvedBesidePackedOnes() throws {
         try machine.step(prepare(1, primary: "a", draft(.add("n", 1), .put("p", "1"))))
         try machine.step(packed(2, draft(.add("n", 2), .put("q", "1"))))
         let restarted = try open(fixture.engine)
-        expect(try batch((2, 8), (1, 9), in: restarted) == .conditionFailed(operation: 1) && intentRows() == 3)
+        try expectEqual(batch((2, 8), (1, 9), in: restarted), .conditionFailed(operation: 1))
+        try expectEqual(intentRows(), 3)
         try restarted.step(resolve(1, anchor: "n", committed: 9))
         try restarted.step(resolve(2, anchor: "n", committed: 8))
-        expect(try restarted.range("n", "z", at: 9) == ["n=13@9", "o=0@1", "p=1@9", "q=1@8"] && intentRows() == 0)
+        try expectEqual(restarted.range("n", "z", at: 9), ["n=13@9", "o=0@1", "p=1@9", "q=1@8"])
+        try expectEqual(intentRows(), 0)
     }
 
     @Test func additionsInOneBatchAllCountOnce() throws {
@@ -110,9 +115,8 @@ import Testing
         try expectEqual(machine.step(primaryCommit(at: 6, draft(.add("n", 1))), id: 7), committed(5))
         try expectEqual(machine.step(primaryCommit(at: 8, settling: [7], draft(.add("n", 1)))), .tooLate)
         try machine.step(collect(0, records: farAway + 1))
-        expect(
-            try machine.reader.outcome(of: TransactionID(7), primary: bytes("n")) == nil && machine.last("n") == "11@5"
-        )
+        try expectNil(machine.reader.outcome(of: TransactionID(7), primary: bytes("n")))
+        try expectEqual(machine.last("n"), "11@5")
     }
 
     @Test func noCopyOfARefusedPrimaryCommitSucceeds() throws {

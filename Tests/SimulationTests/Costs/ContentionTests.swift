@@ -64,7 +64,8 @@ import Testing
                 transaction.put([1], at: Self.busy)
                 return transaction.attempt.locked.count
             }.value
-            expect(attempts == Database.lockingAfter + 2 && rounds == 1)
+            expectEqual(attempts, Database.lockingAfter + 2)
+            expectEqual(rounds, 1)
         }
     }
 

@@ -33,7 +33,9 @@ extension ScriptedCluster {
             try cluster.result(at: 1) { $0.changes(in: [range], after: cursor, limit: 9, wait: .zero, reply: $1) }
                 .get().entries.map(\.key)
         }
-        expect(try cluster.get(right) == .bytes([1]) && scan() == [] && changes() == [])
+        try expectEqual(cluster.get(right), .bytes([1]))
+        try expectEqual(scan(), [])
+        try expectEqual(changes(), [])
         try cluster.split()
         try cluster.put(2, at: [right, new])
         try cluster.merge(parent)

@@ -26,7 +26,8 @@ import Testing
         if merges { try cluster.merge(cluster.partition) } else { try cluster.split() }
         expect(try cluster.send(.commitOnce(request), to: parent).isWrongPartition)
         _ = try cluster.send(.resolve(request.id, anchor: other, .rolledBack), to: cluster.partition)
-        expect(try cluster.get(primary) == nil && cluster.get(other) == nil)
+        try expectNil(cluster.get(primary))
+        try expectNil(cluster.get(other))
         cluster.finish()
     }
 

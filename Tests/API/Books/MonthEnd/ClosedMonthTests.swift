@@ -60,7 +60,8 @@ import Testing
             try await expectEqual(scene.everything(april), second)
             let months = try await scene.journal(march) + scene.journal(april) + scene.journal("from=2031-05-01")
             let year = try #require(Hledger.balances(await scene.journal("from=2031-01-01&to=2031-12-31")))
-            expect(try Hledger.balances(months) == year && year["income:gifts"] == "-130.00 USD")
+            try expectEqual(Hledger.balances(months), year)
+            expectEqual(year["income:gifts"], "-130.00 USD")
         }
     }
 
@@ -122,7 +123,8 @@ import Testing
                 BookLineReader(period, batchSize: 100), BookLineReader(period, batchSize: 3), [BookLine]()
             )
             while batched.hasMore { lines += try await batched.next() }
-            expect(try await whole.next() == lines && lines.count == 20)
+            try await expectEqual(whole.next(), lines)
+            expectEqual(lines.count, 20)
             #expect(lines.map(\.bookedOn) == lines.map(\.bookedOn).sorted())
             let gifts = try await GiftReader(of: period.organization, in: period.snapshot).all().collect()
             let listed = gifts.map { "\($0.id) \($0.date) \($0.money) \($0.method) \($0.gatewayID ?? "")" }

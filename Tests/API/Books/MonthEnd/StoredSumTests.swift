@@ -266,6 +266,7 @@ extension TreasurerScene {
             BookLineReader(period, batchSize: 1_000), BookLineReader(period, batchSize: 7), [BookLine]()
         )
         while batched.hasMore { lines += try await batched.next() }
-        expect(try await whole.next() == lines && lines.count == count)
+        try await expectEqual(whole.next(), lines)
+        expectEqual(lines.count, count)
     }
 }

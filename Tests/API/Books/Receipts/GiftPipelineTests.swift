@@ -146,7 +146,8 @@ import Testing
             try await expectEqual(world.attachedTexts("donation-receipt", to: "donor0").count, 1)
             let dead = try await world.client.send(.get, "/v1/jobs?status=dead").json["items"][0]["id"].string
             expect(try await world.client.send(.post, "/v1/jobs/\(dead ?? "")/replay").status < 300)
-            expect(try await Self.runJobs(world).failed == 0 && Self.receiptMails(world) == 1)
+            try await expectEqual(Self.runJobs(world).failed, 0)
+            expectEqual(Self.receiptMails(world), 1)
             try await Self.expectNumbers(1, world)
         }
     }
@@ -199,7 +200,8 @@ import Testing
             let donors = try await Self.give(0..<2, world)
             try await Self.commit(Self.jobs("donation-settled", world), world)
             try #require(try await world.client.send(.delete, "/v1/users/\(donors[0].id)").status == 204)
-            expect(try await Self.runJobs(world).failed == 0 && Self.receiptMails(world) == 1)
+            try await expectEqual(Self.runJobs(world).failed, 0)
+            expectEqual(Self.receiptMails(world), 1)
             let stored = (Self.rows("donor-records", world) + Self.rows("donor-words", world)).flatMap { row in
                 if case .bytes(let value) = row.entry.content { row.key + value } else { row.key }
             }
@@ -226,7 +228,8 @@ import Testing
                 await Self.commit([job], world)
                 try await Self.runJobs(world, only: ["mail"])
             }
-            expect(try await Self.jobs("mail", world).isEmpty && Self.receiptMails(world) == 1)
+            expect(try await Self.jobs("mail", world).isEmpty)
+            expectEqual(Self.receiptMails(world), 1)
             try await Self.expectNumbers(1, world)
         }
     }

@@ -141,7 +141,8 @@ import Testing
             for user in users {
                 let page = try await crowd.browser(user).open(crowd.path)
                 let fields = try page.form().fields
-                expect(try fields["token"] == page.form("/sign-out").fields["token"] && fields["guest"] == nil)
+                try expectEqual(fields["token"], page.form("/sign-out").fields["token"])
+                expectNil(fields["guest"])
                 #expect(attempts.insert(fields["attempt"] ?? "").inserted)
                 #expect(page.text.contains("$43.21") == (user.id == users[1].id))
                 #expect(users.filter { page.text.lowercased().contains($0.username) }.map(\.id) == [user.id])

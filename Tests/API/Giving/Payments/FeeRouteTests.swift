@@ -18,7 +18,8 @@ import Testing
             let paid = try await scene.post(held + "/payment", #"{"source": \#(CheckoutScene.card("tok_ok"))}"#)
             #expect(paid.json["giftDonationId"].string != nil, "\(paid.text)")
             try await scene.pass(120, steps: 2)
-            expect(try await scene.raised() == 5_000 && scene.charges == [30_500])
+            try await expectEqual(scene.raised(), 5_000)
+            expectEqual(scene.charges, [30_500])
 
             let balance = try await scene.client.send(.get, "/v1/events/\(scene.event)/balance", as: scene.organizer)
                 .json

@@ -96,7 +96,8 @@ import Testing
             let signIn = try await send(fields, [("b.txt", "b")])
             #expect(signIn.status == 401 && signIn.html.contains("Trustees") && world.storedParts == 1)
             let large = [("b.txt", String(repeating: "b", count: 64 << 10))]
-            expect(try await send(fields, large).html.contains("Trustees") && world.storedParts == 1)
+            expect(try await send(fields, large).html.contains("Trustees"))
+            expectEqual(world.storedParts, 1)
         }
     }
 }

@@ -103,7 +103,8 @@ import Testing
             )
 
             let paid = try await scene.must(.post, party.path + "/payment", Self.card, as: token)
-            expect(try DinnerScene.Party(paid).tickets == party.tickets && paid.json["total"]["amount"].int == 100_001)
+            try expectEqual(DinnerScene.Party(paid).tickets, party.tickets)
+            expectEqual(paid.json["total"]["amount"].int, 100_001)
             try await expectEqual(scene.send(.post, party.path + "/payment", Self.card, as: token).code, "already-paid")
             try await expectEqual(scene.documents("receipts"), ["R-000001 valid"])
             try await expectEqual(scene.must(.post, party.path + "/refunds", "{}").json["amount"].int, 100_001)
