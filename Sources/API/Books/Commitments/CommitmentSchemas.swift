@@ -203,7 +203,7 @@ package enum CommitmentSchemas {
             "keepRestDue",
             .rareFlag,
             or: false,
-            "True for an instalment. Otherwise the rest of the commitments is written off."
+            "True for an instalment. Otherwise the rest is written off. Omitting it for a part payment is deprecated."
         )
         payment.reference = body.optional("reference", OfflineGiftSchemas.reference, "Such as the cheque's number.")
         payment.name = body.alternative("name", OfflineGiftSchemas.name, "The donor. Defaults to the guest's name.")

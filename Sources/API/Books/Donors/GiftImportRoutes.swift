@@ -173,6 +173,8 @@ struct GiftImportRoutes: SimpleRouteGroup {
             Route(
                 .post(Self.path + "/confirm"),
                 "Starts booking an import. Idempotent.",
+                details: "Confirming with `plan.warnings` is deprecated: it books those rows as gifts.",
+
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(GiftImportSchemas.full, statuses: [202]),
