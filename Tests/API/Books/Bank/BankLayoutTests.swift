@@ -5,48 +5,23 @@ import Testing
 @testable import APITestSupport
 
 @Suite struct BankLayoutTests {
-    private static let samples = [
-        ("bofa", "USD"), ("usbank", "USD"), ("hsbc", "GBP"), ("commerzbank", "EUR"), ("volksbank", "EUR"),
-    ]
-
-    /// Returns a file with other encodings, separators and date spellings.
-    private static func respellings(of file: [UInt8]) -> [[UInt8]] {
-        let text = String(decoding: file, as: UTF8.self).replacing("\u{FEFF}", with: "")
-        let separator: Character = text.contains(";") ? ";" : ","
-        let tabs = text.split(separator: "\"", omittingEmptySubsequences: false).enumerated()
-            .map { $0 % 2 == 0 ? $1.replacing([separator], with: "\t") : $1 }.joined(separator: "\"")
-        var named = text
-        for day in 14...17 {
-            for written in ["\(day).12.2026", "\(day)/12/2026", "12/\(day)/2026", "2026-12-\(day)"] {
-                named.replace(written, with: "\(day) Dec 2026")
-            }
-        }
-        return [
-            [0xFF, 0xFE] + tabs.utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] },
-            named.unicodeScalars.map { UInt8($0.value) },
-        ]
-    }
-
-    @Test(arguments: samples)
-    func everyLayoutShowsThePayersTextAndFindsTheDonor(bank: String, currency: String) async throws {
+    @Test(arguments: BankSample.all)
+    func everyLayoutShowsThePayersTextAndFindsTheDonor(sample: BankSample) async throws {
         try await TreasurerScene.run { scene in
             var scene = scene
-            scene.event = try await scene.cause("Hospice", currency: currency)
-            try await scene.recordTransfer(5_000, from: "Ada Alder", on: "2026-12-13")
-            try await scene.recordTransfer(500, from: "Ben Birch", on: "2026-01-05")
-            let file = try DonorWorld.sampleExport("bank-\(bank).csv")
+            scene.event = try await scene.cause("Hospice", currency: sample.currency)
+            try await scene.recordTransfer(sample.recorded.amount, from: sample.recorded.donor, on: sample.recorded.day)
+            try await scene.recordTransfer(500, from: "Ben Birch", on: "2025-01-05")
+            let file = try DonorWorld.sampleExport(sample.name + ".csv")
             var table = try await scene.bankTable()
-            for spelling in [file] + Self.respellings(of: file) {
-                try await table.upload(spelling, to: scene.event)
-                try #require(table.rows.map(\.amount) == [5_000, 2_000, 9_700, -3_000])
-                #expect(!table.page.html.contains("could not read"))
+            // Each upload rewrites the text of the open lines, and must add none.
+            for spelling in try [file] + BankSample.respellings(of: file) {
+                try await table.upload(spelling, to: scene.event, layout: sample.answers)
+                expectEqual(table.rows.map(BankSample.summary), sample.rows)
             }
-            for (row, payer) in zip(table.rows, ["alder", "birch", "stripe"]) {
-                #expect(row.text.lowercased().contains(payer))
-            }
-            #expect(table.rows.map { $0.decisionText.prefix(6) } == ["Record", "Decide", "Decide", "Decide"])
-            #expect(table.rows[1].donor == "Ben Birch")
-            #expect(table.rows[2].donor == (bank == "volksbank" ? "Stripe Technology Europe Ltd" : ""))
+            let uploads = try await scene.items("/imports")
+            expectEqual(uploads.map { $0["rows"].int }, Array(repeating: sample.rows.count, count: 3))
+            expectEqual(uploads.map { $0["errorCount"].int }, [0, 0, 0])
         }
     }
 

@@ -37,6 +37,13 @@ struct BankTable {
 
     mutating func reload() async throws { show(try await browser.open(path)) }
 
+    /// Follows the link to the next page, which saves nothing.
+    mutating func skip() async throws {
+        let link = page.html.piece(from: "once you confirm. <a href=\"", to: "\"")
+        try #require(!link.isEmpty)
+        show(try await browser.open(Browser.unescaped(link)))
+    }
+
     /// - Parameter layout: The answers, if the page asks how to read the file.
     mutating func upload(
         _ file: some Sequence<UInt8>,
