@@ -1,4 +1,5 @@
 internal import APIFrame
+internal import APIGiving
 internal import APIPlatform
 internal import APISpreadsheets
 
@@ -35,6 +36,8 @@ struct GiftAidClaimView: Sendable {
     private(set) var held: [Line] = []
     /// One sentence for each pair of merged names.
     private(set) var merges: [String] = []
+    /// For example `2 imported gifts`.
+    private(set) var omitted: String?
 
     init(_ claim: GiftAidClaim, _ visit: GiftAidVisit) {
         (id, day) = (claim.id.description, visit.day(at: claim.createdAt).bookDay)
@@ -57,6 +60,8 @@ struct GiftAidClaimView: Sendable {
             schedule.otherNames[line.gift].map { "Gifts of \($0) are claimed for \(line.firstName) \(line.lastName)." }
         }
         merges = Set(pairs).sorted()
+        let count = schedule.omittedImportedGifts
+        omitted = count == 0 ? nil : DonorsText.count(count, "imported gift")
     }
 
     private static func pounds(_ pence: Int64) -> String { MoneyText.exact(Money(pence, GiftAidChoice.currency)) }

@@ -82,6 +82,8 @@ package struct GiftAidSchedule: Hashable, Sendable {
     package internal(set) var held: [HeldGift] = []
     /// In a preview, by gift: the giver's name, if only a merge links it to the declaration's. They are not stored.
     package internal(set) var otherNames: [UInt64: String] = [:]
+    /// In a preview, the number of gifts that are left out because they may have been claimed elsewhere. Not stored.
+    package internal(set) var omittedImportedGifts = 0
     package var unknownFields = UnknownFields()
 
     /// The lines that count, in the order in which they apply.

@@ -40,10 +40,7 @@ struct GiftAidPlanner {
 
     consuming func schedule(for selection: GiftAid.Selection) async throws -> GiftAidSchedule {
         let days = try selection.days(today: await snapshot.today(at: organization))
-        func isSelected(_ gift: ReceivedGift) -> Bool {
-            days.contains(gift.date) && gift.offline?.certifiedElsewhere != true
-                && (selection.includesImported || gift.offline?.mayBeCertifiedElsewhere != true)
-        }
+        var omittedImportedGifts = 0
         var filter = ReceivedGiftFilter()
         // A new time zone can move a claimed gift by up to two days.
         filter.from = claimed.values.reduce(days.lowerBound) { min($0, $1.date.adding(days: -2)) }
@@ -53,7 +50,12 @@ struct GiftAidPlanner {
                 !$0.isAnonymous && !$0.isVoid && $0.money.currency == GiftAidChoice.currency
             }
             for (gift, donor) in zip(named, try await snapshot.donors(ofReceived: named, in: organization)) {
-                if var line = try await review(gift, from: donor), isSelected(gift) {
+                guard var line = try await review(gift, from: donor), days.contains(gift.date),
+                    gift.offline?.certifiedElsewhere != true
+                else { continue }
+                if gift.offline?.mayBeCertifiedElsewhere == true, !selection.includesImported {
+                    omittedImportedGifts += 1
+                } else {
                     line.event = gift.event
                     add(line, for: gift, from: donor)
                 }
@@ -71,7 +73,14 @@ struct GiftAidPlanner {
             hasMore: hasMore
         )
         adjustments.sort(by: Self.isOlder)
-        return GiftAidSchedule(claim: claim, gifts: gifts, adjustments: adjustments, held: held, otherNames: otherNames)
+        return GiftAidSchedule(
+            claim: claim,
+            gifts: gifts,
+            adjustments: adjustments,
+            held: held,
+            otherNames: otherNames,
+            omittedImportedGifts: omittedImportedGifts
+        )
     }
 
     private mutating func add(_ line: GiftAidLine, for gift: ReceivedGift, from donor: Donor?) {
