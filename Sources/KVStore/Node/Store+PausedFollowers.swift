@@ -8,7 +8,16 @@ extension Store {
     /// Pauses the followers of a partition that it can spare, and resumes the others. Call it again within `ticks`.
     func pauseSpentFollowers(of partition: PartitionID, ticks: Int) {
         guard let replica = replicas[partition] else { return }
-        replica.pausedFollowers = replica.core.role == .leader ? spareFollowers(replica.core.status) : []
+        let status = replica.core.status
+        if status.role != .leader {
+            replica.pausedFollowers = []
+        } else if status.followers.contains(where: \.isActive) {
+            replica.pausedFollowers = spareFollowers(status)
+        } else {
+            // Each quorum check marks all followers as inactive until they respond, which is no reason to resume one.
+            replica.pausedFollowers.removeAll { diskLevel(of: $0.node) < .spent }
+        }
+
         for follower in replica.pausedFollowers {
             outgoing.pause(partition, to: follower, until: now + ticks + 1, now: now)
         }

@@ -83,7 +83,21 @@ import Testing
         try expectEqual(lastIndex(on: 1, nodes), lastIndex(on: 2, nodes))
     }
 
+    /// With 41 ticks, every tenth quorum check coincides with the leader's review of its followers.
+    @Test func aQuorumCheckDoesNotResumeASpentNode() throws {
+        let nodes = try FaultCluster { $0.store.raft.electionTicks = 41 }
+        nodes.leave(600 << 10, on: [1])
+        nodes.run(seconds: 3)
+        let before = try lastIndex(on: 1, nodes)
+        for _ in 0..<100 {
+            try expectNil(nodes.commit(put))
+            nodes.cluster.run(milliseconds: 50)
+        }
+        try expectEqual(lastIndex(on: 1, nodes), before)
+    }
+
     @Test(arguments: [2, 3] as [UInt64])
+
     func aSpentNodeAppendsAgainWhenItsQuorumNeedsIt(lost: UInt64) throws {
         let nodes = try clusterWithFirstDiskSpent()
         try expectNil(nodes.commit(put))
