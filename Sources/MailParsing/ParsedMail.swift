@@ -35,7 +35,6 @@ package struct ParsedMail: Sendable {
     package var files: [File] = []
     /// Whether one of the ``files`` has a masked access link. Only ``MailParser`` sets it.
     package var hasMaskedFile = false
-
     /// The iCalendar parts.
     package var calendars: [String] = []
     /// A delivery status notification or a read receipt.

@@ -174,7 +174,6 @@ struct GiftImportRoutes: SimpleRouteGroup {
                 .post(Self.path + "/confirm"),
                 "Starts booking an import. Idempotent.",
                 details: "Confirming with `plan.warnings` is deprecated: it books those rows as gifts.",
-
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(GiftImportSchemas.full, statuses: [202]),

@@ -145,7 +145,6 @@ struct SupportIntakePages: SimplePageGroup {
             "It is an agent’s answer that seems to quote another email. The requester did not get it."
         case .maskedLink:
             "It is an agent’s answer whose text or files had a personal link, which is now masked. The requester did not get it."
-
         }
     }
 }

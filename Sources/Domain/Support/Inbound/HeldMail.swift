@@ -32,7 +32,6 @@ package struct HeldMail: Record, Hashable {
             case .spam: "spam"
             case .unclearQuotation: "unclear-quotation"
             case .maskedLink: "masked-link"
-
             }
         }
     }

@@ -10,7 +10,6 @@ extension SupportInbound {
         case asWritten
         /// A note with the releasing agent's text, or else the mail's.
         case note(String?)
-
         /// An answer with the text that the releasing agent has reviewed.
         case answer(String)
     }

@@ -8,7 +8,6 @@ const storageKey = "drafts " + location.pathname;
 // After a form with `data-moves-draft`, the unsent message continues on the next page.
 const MOVED_KEY = "drafts moved";
 
-
 const controls = () => Array.from(document.querySelectorAll("form[method=post] :is(input, textarea, select)[name]"))
   .filter(control => !control.matches("[type=hidden], [type=password], [type=file], [data-row][name^=select-], [autocomplete=one-time-code]"));
 const isBox = control => control.matches("[type=checkbox], [type=radio]");
@@ -92,7 +91,6 @@ function restoreAll(key) {
     form.querySelector(":scope > :not([type=hidden], .hidden)").before(warning());
   }
   if (orphans.length) showOrphans(orphans);
-
 }
 
 function discardAll() {
