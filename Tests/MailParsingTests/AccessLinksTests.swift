@@ -50,6 +50,13 @@ import Testing
         #expect(AccessLinks.masked(text: text) == text)
     }
 
+    @Test func anotherSitesInvitationStays() {
+        let text = "https://example.net/rsvps/summer-gala-dinner-2027-london"
+        #expect(AccessLinks.masked(text: text) == text)
+        let wrapped = "/rsvps/" + String(repeating: "a", count: 30) + "\n-- "
+        #expect(!AccessLinks.masked(text: wrapped).contains("a"))
+    }
+
     @Test func aTruncatedMailKeepsItsLength() {
         for mail in Self.spellings(of: String(repeating: "a", count: 43)).map({ Array($0.utf8) }) {
             for end in mail.indices { #expect(AccessLinks.masked(Array(mail[..<end])).count == end) }

@@ -7,10 +7,13 @@ package enum AccessLinks {
         let path: [UInt8]
         /// A token that ends sooner at the end of a line was wrapped.
         let tokenLength: Int
+        /// Characters that its tokens never have, and that therefore mark another site's link.
+        let foreignCharacters: [UInt8]
 
-        init(_ path: String, tokenLength: Int) {
+        init(_ path: String, tokenLength: Int, foreignCharacters: String = "") {
             self.path = Array(path.utf8)
             self.tokenLength = tokenLength
+            self.foreignCharacters = Array(foreignCharacters.utf8)
         }
     }
 
@@ -21,7 +24,7 @@ package enum AccessLinks {
         Link("invitation?code", tokenLength: 64),
         Link("password-reset#token", tokenLength: 43),
         Link("restore-email?token", tokenLength: 43),
-        Link("rsvps/", tokenLength: 42),
+        Link("rsvps/", tokenLength: 42, foreignCharacters: "-_"),
         Link("setup?token", tokenLength: 32),
         Link("v1/calendars/", tokenLength: 40),
         Link("v1/unsubscribe/", tokenLength: 34),
@@ -77,7 +80,8 @@ package enum AccessLinks {
             var scanner = start
             guard scanner.skip(wrapped: link.path) else { continue }
             let positions = scanner.token(expectedLength: link.tokenLength)
-            return positions.count >= minTokenLength ? positions : []
+            let isForeign = positions.prefix(minTokenLength).contains { link.foreignCharacters.contains(bytes[$0]) }
+            return positions.count >= minTokenLength && !isForeign ? positions : []
         }
         return []
     }
