@@ -51,6 +51,7 @@ extension SupportCasePages {
                 then: form.text("then").flatMap(SupportCases.Step.init)
             )
         }
+        if reader.role == .agent, !post.isInternal { try await requireSeenRequester(call, reader) }
         // Two agents should not answer a new case without knowing of each other.
         if reader.role == .agent, !post.isInternal, call.form.text("seen-assignee") == nil,
             let other = reader.record.assignee, other != actor.user
@@ -64,6 +65,18 @@ extension SupportCasePages {
         _ = try await call.runIdempotent {
             try await cases.post(post, to: id, by: actor, once: key, answer: SupportSchemas.posted)
         }
+    }
+
+    /// Refuses an answer if a colleague's merge or correction would send it to another person than its form named.
+    private func requireSeenRequester(_ call: PageCall, _ reader: SupportCaseReader) async throws {
+        guard let seen = call.form.text("seen-requester"),
+            let target = try await reader.snapshot.supportCase(following: reader.record.id),
+            seen != SupportDeskView.identity(of: target.requester)
+        else { return }
+        let names = try await SupportNames([target.requester.user], reader.snapshot)
+        let name = names.requester(target.requester, calledBy: target.requesterName)
+        let notice = "Your answer was not sent, because it would now go to \(name). Check your text below."
+        throw FormRejection(form: call.form.renewed().withNotice(notice), status: 409)
     }
 
     private func take(_ step: SupportCases.Step, _ id: SupportCaseID, _ call: PageCall) async throws {
