@@ -17,6 +17,7 @@ extension Platform {
     package var supportTeams: SupportTeams { registry[SupportTeams.self] }
     package var supportInbound: SupportInbound { registry[SupportInbound.self] }
 
+    /// - Throws: ``MaskedFileError`` if an answer would send a file whose link no longer works.
     package func releaseHeldMail(
         _ id: SupportCaseID,
         _ release: SupportInbound.Release = .asWritten,
@@ -24,10 +25,13 @@ extension Platform {
     ) async throws -> SupportCase {
         try await supportInbound.release(id, release, by: actor) {
             let (mail, original) = try await ParsedMail.receiving($0)
+            if case .answer = release, mail.hasMaskedFile { throw MaskedFileError() }
             return InboundMessage(mail, original: original)
         }
     }
 }
+
+struct MaskedFileError: Error {}
 
 extension ProblemKind {
     package static let alreadyClaimed = ProblemKind("already-claimed", 409, "Another agent has the case.")

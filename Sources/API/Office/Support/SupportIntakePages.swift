@@ -66,6 +66,8 @@ struct SupportIntakePages: SimplePageGroup {
         }
 
         let mails: [Row]
+        /// The refused text of a mail that is no longer listed.
+        let unsent: String?
         /// The ids of the automatic replies and the spam on this page, separated by spaces.
         let junk: String?
         let more: String?
@@ -91,7 +93,12 @@ struct SupportIntakePages: SimplePageGroup {
         }
         let junk = page.items.map(\.record).filter { [.automaticReply, .spam].contains($0.reason) && $0.caseID == nil }
         let ids = junk.map(\.id.description).joined(separator: " ")
-        let view = HeldView(mails: rows, junk: junk.count > 1 ? ids : nil, more: call.next(page))
+        let view = HeldView(
+            mails: rows,
+            unsent: rows.contains(where: \.isOpen) ? nil : call.form.text("text"),
+            junk: junk.count > 1 ? ids : nil,
+            more: call.next(page)
+        )
         return .page("support-held", view, title: "Held email")
     }
 
@@ -127,7 +134,15 @@ struct SupportIntakePages: SimplePageGroup {
         _ call: PageCall
     ) async throws -> PageReply {
         var caseID = id
-        try await call.repeating { caseID = try await platform.releaseHeldMail(id, release, by: call.actor()).id }
+        do {
+            try await call.repeating { caseID = try await platform.releaseHeldMail(id, release, by: call.actor()).id }
+        } catch is MaskedFileError {
+            let notice = "A link in this email’s files no longer works. Add it as a note, and answer in the case."
+            throw FormRejection(form: call.form.renewed().withNotice(notice))
+        } catch let error as DomainError where error == .notFound && release.text != nil {
+            let notice = "Somebody has released or deleted this email, or erased its case. Your text was not used."
+            throw FormRejection(form: call.form.renewed().withNotice(notice), status: 409)
+        }
         return .redirect(caseID.page)
     }
 

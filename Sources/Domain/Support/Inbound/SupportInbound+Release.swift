@@ -16,7 +16,8 @@ extension SupportInbound {
 
     /// Adds a held mail to the case that it answers, or opens one without an acknowledgement. Idempotent.
     ///
-    /// An agent's reply is added in the name of the caller, who vouches for it.
+    /// An agent's reply is added in the name of the caller, who vouches for it. A release with the caller's own text
+    /// fails with `not-found` if another release came first, so that the text is not lost unnoticed.
     ///
     /// - Parameter parse: Reads the original.
     /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `case-full`, `illegal-transition`), or a store error.
@@ -28,6 +29,7 @@ extension SupportInbound {
     ) async throws -> SupportCase {
         try actor.require(.agent)
         let snapshot = try await services.database.snapshot()
+        let textKey = release.text.map { releaseKey(id, release, text: $0, by: actor.user) }
         if let held = try await snapshot.record(HeldMail.self, at: SupportKeys.heldMail(id))?.record,
             let original = try await snapshot.attachments([held.original]).first
         {
@@ -41,24 +43,25 @@ extension SupportInbound {
                 }
                 let kind = release.kind(of: held, message)
                 message = message.fromAgent(as: kind)
-                switch release {
-                case .answer(let text), .note(let text?): message.replyText = text
-                case .asWritten, .note(nil): break
-                }
+                if let text = release.text { message.replyText = text }
                 match = InboundMatcher.Match(caseID: found.id, author: .user(actor.user), kind: kind)
+            } else if textKey != nil {
+                throw DomainError.notFound
             } else if held.reason == .spam {
                 match = try await matcher.match(message, snapshot)
             }
-            try await replace(held, with: message, joining: match)
+            try await replace(held, with: message, joining: match, textKey: textKey)
         }
-        let joined = try await services.database.snapshot().record(InboundReceipt.self, at: releaseKey(id))
+        let joined = try await services.database.snapshot().record(InboundReceipt.self, at: textKey ?? releaseKey(id))
+        guard joined != nil || textKey == nil else { throw DomainError.notFound }
         return try await cases.read(joined?.record.caseID ?? id, for: actor).record
     }
 
     private func replace(
         _ held: HeldMail,
         with message: InboundMessage,
-        joining match: InboundMatcher.Match?
+        joining match: InboundMatcher.Match?,
+        textKey: DomainKey?
     ) async throws {
         let sender = doubt(aboutSenderOf: message) == nil ? message.requester : .chat(InboundMessage.unknownSender)
         let (draft, number) = (
@@ -71,6 +74,7 @@ extension SupportInbound {
                 if let match {
                     caseID = try await add(draft, to: match, in: txn)
                     txn.put(InboundReceipt(caseID), at: releaseKey(held.id))
+                    if let textKey { txn.put(InboundReceipt(caseID), at: textKey) }
                 } else {
                     try await open(held.id, number, for: message, draft, in: txn)
                 }
@@ -83,9 +87,25 @@ extension SupportInbound {
 
     /// The receipt by which a repeated release finds the case that the mail has joined. No digest has a space.
     private func releaseKey(_ id: SupportCaseID) -> DomainKey { InboundReceipt.key(digest: "released \(id)") }
+
+    /// The receipt that distinguishes a retry from a release by another agent, or with another text.
+    private func releaseKey(_ id: SupportCaseID, _ release: Release, text: String, by agent: UserID) -> DomainKey {
+        let kind = if case .answer = release { "answer" } else { "note" }
+        let digest = matcher.secrets.digest(Array("\(agent) \(kind)\n\(text)".utf8), key: Array("release".utf8))
+        return InboundReceipt.key(digest: "released \(id) \(Base64.encodeForAddresses(digest))")
+    }
 }
 
 extension SupportInbound.Release {
+    /// The releasing agent's own text.
+    package var text: String? {
+        switch self {
+        case .answer(let text): text
+        case .note(let text): text
+        case .asWritten: nil
+        }
+    }
+
     fileprivate func kind(of held: HeldMail, _ message: InboundMessage) -> SupportMessage.Kind {
         switch self {
         case .note: .note

@@ -193,6 +193,28 @@ import Testing
         }
     }
 
+    @Test func aLateReleaseShowsItsText() async throws {
+        try await SupportScene.withInbound { scene in
+            try await scene.pass()
+            let path = try await scene.raise()
+            let to = "To: \(try await scene.lastMail(to: gil).replyTo?.address ?? "")"
+            let id = try await scene.hold("From: \(gil)\n\(to)\n\nPerhaps\n\n> A secret")
+            let (first, second) = (try await scene.browser(of: scene.gil), try await scene.browser(of: scene.hana))
+            let (form, late) = (
+                try await first.open("/support/held").form(), try await second.open("/support/held").form()
+            )
+            for _ in 0..<2 {
+                try await expectEqual(first.send(form, ["release": id, "text": "Ask Hana"]).status, 200)
+            }
+            for (browser, form, text) in [(second, late, "Dear Jo"), (first, form, "Ask Hana")] {
+                let refused = try await browser.send(form, ["answer": id, "text": text])
+                #expect(refused.status == 409)
+                refused.html.expect(has: "Your text was not used", text)
+            }
+            try await expectEqual(scene.list("text", path + "/messages", as: scene.gil), ["About Help", "Ask Hana"])
+        }
+    }
+
     @Test func anAnswerWithAnAccessLinkIsHeldUntilTheLinkWorks() async throws {
         try await SupportScene.withInbound { scene in
             try await scene.pass()
@@ -240,7 +262,10 @@ import Testing
                 https://example.org/rsvps/\(String(repeating: "secret", count: 7))
                 --outer--
                 """
-            _ = try await scene.hold(mail)
+            let id = try await scene.hold(mail)
+            let browser = try await scene.browser(of: scene.gil)
+            let refused = try await browser.send(browser.open("/support/held").form(), ["answer": id, "text": "Kept"])
+            refused.html.expect(has: "files no longer works", "Kept")
             let reason = level == 7 ? "masked-link" : "unverified-agent"
             try await expectEqual(scene.list("reason", SupportScene.held, as: scene.gil), [reason])
         }
