@@ -27,7 +27,7 @@ class Person(Client):
             wait_for(lambda: self.wallet() == money, "the top-up arrives")
 
     def renew_session(self):
-        self.token = Client(self.cluster).sign_in(self.username).token
+        self.start_session(self.username)
 
     def get(self, path):
         return self.must("GET", path)

@@ -5,13 +5,17 @@
     JSON of 2xx call           must
 """
 
+import contextlib
 import random
+import threading
 import time
 
 from .checks import Failed
 
 PASSWORD = "an otter in the bathtub"
 RETRY_SECONDS = 90
+# The share of an access token's lifetime after which its client signs in again.
+RENEWAL_SHARE = 0.8
 
 
 def profile(name):
@@ -35,6 +39,7 @@ class Client:
     def __init__(self, cluster, token=None):
         self.cluster, self.token = cluster, token
         self.id = self.name = self.session = None
+        self.credentials, self.renewal_time, self.renewal_lock = None, None, threading.Lock()
 
     def sign_up(self, name, **members):
         """Creates a user, and returns their client."""
@@ -46,13 +51,30 @@ class Client:
 
     def sign_in(self, name, password=PASSWORD):
         """Returns a client with a new session."""
-        session = self.must("POST", "/v1/sessions", {"username": name, "password": password}, timeout=90)
-        user = Client(self.cluster, session["accessToken"])
-        user.name, user.session = name, session
+        user = Client(self.cluster)
+        user.name = name
+        user.start_session(name, password)
         return user
+
+    def start_session(self, name, password=PASSWORD):
+        self.credentials = {"username": name, "password": password}
+        self.adopt(Client(self.cluster).must("POST", "/v1/sessions", self.credentials, timeout=90))
+
+    def adopt(self, session):
+        self.session, self.token = session, session["accessToken"]
+        self.renewal_time = time.monotonic() + RENEWAL_SHARE * session["expiresIn"]
+
+    def renew_if_due(self, node):
+        """Lets a trial outlast an access token. If this attempt fails, the next request repeats it."""
+        with self.renewal_lock, contextlib.suppress(OSError):
+            if self.session and self.token == self.session["accessToken"] and time.monotonic() > self.renewal_time:
+                response = Client(self.cluster).send("POST", "/v1/sessions", self.credentials, node=node)
+                if response.status in (200, 201):
+                    self.adopt(response.json)
 
     def send(self, method, path, body=None, *, token=None, key=None, version=None, headers=None, node=None, **options):
         """Sends a request once; by default, to the first serving node. Raises OSError if there is no response."""
+        self.renew_if_due(node)
         token = token or self.token
         fields = {"Authorization": token and f"Bearer {token}", "Idempotency-Key": key, "If-Match": version}
         fields = {name: value for name, value in fields.items() if value} | (headers or {})
