@@ -89,23 +89,27 @@ final class TrialNode {
 
     /// Lets time pass until every replica leads and has applied its whole log.
     func lead() throws {
-        for _ in 0..<1000 {
-            store.tick()
-            _ = try settle()
-            let isReady = store.partitions.allSatisfy { partition in
+        let isReady = try settle { _ in
+            store.partitions.allSatisfy { partition in
                 guard let status = store.status(of: partition) else { return false }
                 return status.role == .leader && status.applied == status.last.index
             }
-            if isReady { return }
         }
-        throw Violation("the replicas have not begun to lead")
+        guard isReady else { throw Violation("the replicas have not begun to lead") }
     }
 
-    /// Takes turns until there is nothing to do.
-    func settle() throws -> [StoreResult] {
-        var answers: [StoreResult] = []
-        while store.hasWork { answers += try turn() }
-        return answers
+    /// Takes turns and ticks until `isDone` accepts the latest results. Returns false after 1,000 ticks.
+    ///
+    /// Ticks take no real time, but a flush does, and entries are not applied while the write buffers are full.
+    func settle(until isDone: ([StoreResult]) -> Bool) throws -> Bool {
+        for _ in 0..<1000 {
+            var results: [StoreResult] = []
+            while store.hasWork { results += try turn() }
+            if isDone(results) { return true }
+            if engine.writeBacklog.buffers > .available { try engine.flush() }
+            store.tick()
+        }
+        return false
     }
 
     func turn() throws -> [StoreResult] {

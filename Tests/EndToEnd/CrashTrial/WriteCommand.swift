@@ -82,7 +82,12 @@ private struct Writer {
         let partition = PartitionID(first)
         let command = workload.command(known.number, of: partition, mintedAt: known.mintedAt)
         try node.store.submit(command, to: partition, token: RequestToken(0))
-        guard case .command(_, .decided(let outcome, _, let firstIndex))? = try node.settle().last,
+        var result: StoreResult?
+        _ = try node.settle { results in
+            result = results.last
+            return result != nil
+        }
+        guard case .command(_, .decided(let outcome, _, let firstIndex))? = result,
             outcome == known.outcome, firstIndex == known.index
         else { throw Violation("command \(known.number) of partition \(partition) had another outcome before") }
     }
