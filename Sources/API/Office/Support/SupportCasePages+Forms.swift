@@ -73,9 +73,7 @@ extension SupportCasePages {
             let target = try await reader.snapshot.supportCase(following: reader.record.id),
             seen != SupportDeskView.identity(of: target.requester)
         else { return }
-        let names = try await SupportNames([target.requester.user], reader.snapshot)
-        let name = names.requester(target.requester, calledBy: target.requesterName)
-        let notice = "Your answer was not sent, because it would now go to \(name). Check your text below."
+        let notice = "Your answer was not sent, because the case now has another requester. Check your text below."
         throw FormRejection(form: call.form.renewed().withNotice(notice), status: 409)
     }
 

@@ -76,7 +76,7 @@ import Testing
             _ = try await hana.send(hana.open(address).form(), change)
             let refused = try await gil.send(form, ["text": "Dear Una"])
             #expect(refused.status == 409)
-            refused.html.expect(has: "it would now go to vic@example.org", "Dear Una")
+            refused.html.expect(has: "now has another requester", "Dear Una")
             try await hana.open(address).html.expect(lacks: "Dear Una")
         }
     }
