@@ -415,6 +415,7 @@ def fail_over(seconds):
     arguments = pathlib.Path(f"/proc/{process}/cmdline").read_text().split("\0")[:-1]
     if f"cluster/local/node{node}.json" not in " ".join(arguments):
         raise Trouble(f"var/node{node}.pid does not name node {node}")
+    print("Signing in donors, who give before and after a node is killed …", flush=True)
     # Others than those of `make demo`, so that their gifts can be counted.
     crowd = Crowd(Scene(json.loads((PLACE / "samples.json").read_text())), "visitor")
     known = crowd.recorded()

@@ -7,19 +7,21 @@ from sampling import Demo, User
 CASES = "/v1/support/cases"
 
 
-def raise_once(user: User, subject: str, text: str) -> tuple[str, bool]:
-    """Returns the id of the user's case with this subject, and whether it is new."""
+def raise_once(user: User, subject: str, text: str, caller: str | None = None) -> tuple[str, bool]:
+    """Returns the id of the case with this subject, and whether it is new. An agent can log it for a `caller`."""
     for case in user.items(f"{CASES}?{urllib.parse.urlencode({'q': subject})}"):
         if case["subject"] == subject:
             return str(case["id"]), False
-    return str(user.post(CASES, {"subject": subject, "text": text})["id"]), True
+    path, requester = ("/v1/support/calls", {"requester": caller}) if caller else (CASES, {})
+    return str(user.post(path, {"subject": subject, "text": text, **requester})["id"]), True
 
 
 def create(demo: Demo) -> dict[str, str]:
     first, last = demo.donors[0], demo.donors[-1]
-    raise_once(
-        demo.organizer, "Ticket does not scan", "The door page says “No ticket” for a printed code. What can I do?"
-    )
+    if demo.agent:
+        # The demo's users soon reach the daily limit of an unconfirmed address, and would not be mailed an answer.
+        question = "The door page says “No ticket” for a printed code. What can I do?"
+        raise_once(demo.agent, "Ticket does not scan", question, caller="door@example.org")
     twice, is_new = raise_once(first, "Charged twice for one gift?", "My bank shows $50 twice. Did I give $100?")
     if demo.agent and is_new:
         note = "One payment, one charge. The second line is the bank's reservation."

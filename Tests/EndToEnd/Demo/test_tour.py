@@ -38,6 +38,15 @@ def clone(own_host):
     own_host.run("cluster/local/run.sh stop")
 
 
+def answer_open_case(page):
+    page.locator("main").get_by_role("link", name=STOPS["Support"]).first.click()
+    page.get_by_label("Your message").fill("Type the code instead.")
+    page.get_by_role("button", name="Send", exact=True).click()
+    page.wait_for_url(re.compile("#reply$"))
+    main = page.locator("main")
+    wait_for(lambda: page.reload() and "Email sent" in main.inner_text(), "the answer is mailed", interval=2)
+
+
 def visit(chromium, start_page, system, passwords):
     with chromium.new_context() as context:
         page = context.new_page()
@@ -50,6 +59,8 @@ def visit(chromium, start_page, system, passwords):
             page.get_by_label("Password", exact=True).fill(passwords.get(user, "correct horse battery"))
             page.get_by_role("button", name="Sign in").click()
         page.locator("main").get_by_text(STOPS[system]).locator("visible=true").first.wait_for()
+        if system == "Support":
+            answer_open_case(page)
 
 
 def test_each_stop_shows_its_system(clone, chromium, options):
