@@ -27,7 +27,7 @@ import time
 import urllib.parse
 
 import tour
-from sampling import Demo
+from sampling import EVENING, Demo
 from simulated_helper import SimulatedHelper
 
 PLACE = pathlib.Path(__file__).resolve().parent
@@ -172,7 +172,7 @@ class Scene:
 
     def make_event(self, event):
         day = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days=event["days"])
-        start = day.replace(hour=event["hour"], minute=0, second=0, microsecond=0)
+        start = day.replace(hour=EVENING, minute=0, second=0, microsecond=0)
         end = start + datetime.timedelta(hours=event["hours"])
         body = {key: event[key] for key in ("name", "description", "location", "capacity")}
         body |= {"currency": "USD", "organizationId": self.organization,
@@ -317,7 +317,20 @@ def add_samples(demo):
         demo.admin.post(f"/v1/organizations/{demo.organization}/approve", {})
         demo.admin.ask("POST", "/v1/namespaces", {"name": tour.NAMESPACE})
     names = sorted(file.stem for file in PLACE.glob("sample_*.py"))
-    return {name.removeprefix("sample_").replace("_", " "): importlib.import_module(name).create(demo) for name in names}
+    samples = {}
+    for number, name in enumerate(names, 1):
+        label = name.removeprefix("sample_").replace("_", " ")
+        report(f"Creating sample {number} of {len(names)}: {label} …")
+        samples[label] = importlib.import_module(name).create(demo)
+    return samples
+
+
+def report(line):
+    """Prints a status line. On a terminal, it replaces the previous one."""
+    if sys.stdout.isatty():
+        print(f"\r{line}\x1b[K", end="", flush=True)
+    else:
+        print(line, flush=True)
 
 
 def introduce(demo, samples, shows_all_links):
@@ -351,11 +364,12 @@ def show(pause, shows_all_links):
         if is_ours:
             print("Starting three nodes …", flush=True)
             local("start", "--background")
-        print("Creating users and sample data …", flush=True)
+        print("Creating users and causes …", flush=True)
         scene = Scene(json.loads((PLACE / "samples.json").read_text()))
         crowd = Crowd(scene)
         demo = cast(crowd)
         samples = add_samples(demo)
+        report("The sample data is ready.")
         crowd.spawn(SimulatedHelper(demo).run, crowd.is_over)
         introduce(demo, samples, shows_all_links)
         crowd.start(pause)
@@ -371,8 +385,7 @@ def show(pause, shows_all_links):
 
 
 def tell(crowd, admin):
-    """A line each five seconds: on a terminal always the same one."""
-    is_terminal = sys.stdout.isatty()
+    """Reports the totals every five seconds."""
     try:
         while not crowd.is_over.wait(5):
             with crowd.lock:
@@ -381,8 +394,7 @@ def tell(crowd, admin):
             if admin:
                 admin.ask("PUT", f"/v1/namespaces/{tour.NAMESPACE}/kv/gifts", count)
             longest = f"{max(waits) * 1000:.0f} ms" if waits else "-"
-            line = f"{count} gifts, {dollars:,.2f} USD, {tickets} tickets; longest wait in the last 5 s: {longest}"
-            print(f"\r{line}\x1b[K" if is_terminal else line, end="" if is_terminal else "\n", flush=True)
+            report(f"gifts: {count} ({dollars:,.2f} USD); tickets: {tickets}; longest wait in the last 5 s: {longest}")
     finally:
         crowd.end()
     if crowd.trouble:

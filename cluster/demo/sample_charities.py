@@ -1,12 +1,12 @@
 """The demo organization's profile, bank account and an open invitation."""
 
-from sampling import Demo
+from sampling import TIME_ZONE, Demo
 
 PROFILE = {
     "address": "14 Mill Lane\nRiverton, NY 12534",
     "registrationNumber": "Sample charity number 00-0000000",
     "contactEmail": "hello@example.org",
-    "timeZone": "America/New_York",
+    "timeZone": TIME_ZONE,
     "privacyNotice": "We use your name and address only for your receipt, unless you ask to hear from us.",
 }
 

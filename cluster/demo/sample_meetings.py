@@ -2,7 +2,7 @@
 import datetime
 import urllib.parse
 
-from sampling import JSON, Demo
+from sampling import JSON, TIME_ZONE, Demo
 
 SERIES = "Volunteers' weekly call"
 SINGLE = "Visit to the new well"
@@ -20,7 +20,7 @@ def find(demo: Demo, name: str) -> str | None:
 
 def schedule(demo: Demo, details: JSON) -> str:
     """Creates a meeting, invites the donors, and lets all but the last of them answer."""
-    body = {"organizationId": demo.organization, "timeZone": "Europe/Berlin", **details}
+    body = {"organizationId": demo.organization, "timeZone": TIME_ZONE, **details}
     meeting = str(demo.organizer.post("/v1/meetings", body)["id"])
     people = [{"username": donor.username} for donor in demo.donors]
     demo.organizer.post(f"/v1/meetings/{meeting}/attendees", {"attendees": people})

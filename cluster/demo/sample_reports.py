@@ -1,5 +1,5 @@
 """A saved query, a monthly schedule and two reports of the demo's organization."""
-from sampling import Demo
+from sampling import TIME_ZONE, Demo
 
 QUERY = """select month(at) as month, event, currency, count(*) as gifts, sum(amount) as given
 from all_gifts
@@ -16,7 +16,7 @@ def create(demo: Demo) -> dict[str, str]:
     definition = saved[0] if saved else user.post("/v1/report-definitions", own | {"name": NAME, "query": QUERY})
     if not user.items("/v1/report-schedules" + selection):
         schedule = {
-            "report": definition["id"], "format": "pdf", "start": "2026-01-01T08:00", "timeZone": "Europe/Berlin",
+            "report": definition["id"], "format": "pdf", "start": "2026-01-01T08:00", "timeZone": TIME_ZONE,
             "recurrence": "FREQ=MONTHLY", "period": "month", "recipients": [user.id],
         }
         user.post("/v1/report-schedules", {**own, **schedule})

@@ -8,6 +8,9 @@ from collections.abc import Sequence
 from typing import Any, Protocol
 
 JSON = dict[str, Any]
+TIME_ZONE = "America/New_York"
+# An evening hour in that zone, in UTC.
+EVENING = 23
 
 
 class User(Protocol):

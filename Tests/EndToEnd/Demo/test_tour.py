@@ -69,8 +69,9 @@ def test_each_stop_shows_its_system(clone, chromium, options):
         for _ in range(options.busy):
             busy.enter_context(clone.spawn("while :; do :; done"))
         demo = clone.spawn(["cluster/demo/demo.py", "run"], log=log)
-        wait_for(lambda: demo.poll() is not None or " gifts, " in log.read_text(), "the demo starts", 900)
+        wait_for(lambda: demo.poll() is not None or "gifts: " in log.read_text(), "the demo starts", 900)
     assert demo.poll() is None, log.read_text()
+    assert "Creating sample 1 of" in log.read_text()
     print(f"started in {time.monotonic() - began:.0f} s beside {options.busy} busy processes")
 
     printed = dict(re.findall(r"^  (\S.*?)  +(.+)", log.read_text(), re.MULTILINE))
