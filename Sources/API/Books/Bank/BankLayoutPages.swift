@@ -148,7 +148,7 @@ extension PageCall {
             return redirectToLayout(of: upload)
         }
         let certified = form.text("certifiedElsewhere").map { $0 == "yes" }
-        try await repeating { _ = try await imports.reconcile(upload.id, certifiedElsewhere: certified, by: user()) }
+        try await repeating { try await imports.reconcile(upload.id, certifiedElsewhere: certified, by: user()) }
         return .redirect("/organizations/\(upload.organization)/bank?uploaded=\(upload.id)")
     }
 

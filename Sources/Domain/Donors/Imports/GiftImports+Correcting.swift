@@ -130,24 +130,20 @@ extension GiftImports {
 }
 
 extension ImportLayout {
+    private static func notAvailable(_ member: String) -> DomainError {
+        .invalid(member, "not-available", "needs a file that was uploaded after the site's upgrade")
+    }
+
     @inline(never) mutating func apply(_ correction: GiftImports.Correction, listed: [ImportValue]) throws {
         guard rules != nil || correction.extraColumns == nil && correction.values.isEmpty && correction.lines.isEmpty
         else {
             let member =
                 correction.extraColumns != nil ? "/extraColumns" : correction.values.isEmpty ? "/lines" : "/values"
-            throw DomainError.invalid(
-                member,
-                "not-available",
-                "needs a file that was uploaded after the site's upgrade"
-            )
+            throw Self.notAvailable(member)
         }
         let unavailable = rules?.isPlanned == true ? correction.decisionMember : correction.plannedMember
         if let member = unavailable, rules?.keepsDecisions != true {
-            throw DomainError.invalid(
-                member,
-                "not-available",
-                "needs a file that was uploaded after the site's upgrade"
-            )
+            throw Self.notAvailable(member)
         }
         var errors = ValidationErrorCollector()
         chooseColumns(correction, &errors)

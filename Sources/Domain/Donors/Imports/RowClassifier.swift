@@ -63,23 +63,10 @@ struct RowClassifier {
     /// Returns nil for an empty row or a repeated header.
     mutating func read(_ row: CSVRows.Row) -> Reading? {
         guard !row.isBlank, row.cells != reader.layout.headers else { return nil }
+        if let statement { return statement.read(row) }
         var reading = Reading(line: row.line)
-        if let statement {
-            switch statement.read(row) {
-            case .line(let entry):
-                (reading.payment, reading.content, reading.outcome) = (entry.payment, entry.content, .gift)
-            case .error(let error): reading.outcome = .error(error)
-            case nil: return nil
-            }
-            return reading
-        }
         do {
-            guard let cells = row.cells else {
-                throw ImportRowReader.Invalid(
-                    column: nil,
-                    detail: "The row has an unclosed quotation mark, or is too long."
-                )
-            }
+            let cells = try row.validCells()
             reading.payment = reader.layout.rules == nil ? try reader.basicPayment(cells) : try reader.payment(cells)
             reading.outcome = .gift
         } catch let error as ImportRowReader.Invalid {
@@ -244,5 +231,12 @@ struct RowClassifier {
         let detail =
             "The amount went out, but the file has no gift that it refunds. If you have booked one, correct it."
         return .error(.init(line: reading.line, column: .amount, detail: detail))
+    }
+}
+
+extension CSVRows.Row {
+    func validCells() throws -> [String] {
+        if let cells { return cells }
+        throw ImportRowReader.Invalid(column: nil, detail: "The row has an unclosed quotation mark, or is too long.")
     }
 }

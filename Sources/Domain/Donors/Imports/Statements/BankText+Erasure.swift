@@ -50,9 +50,7 @@ private struct NameSearch {
     func matches(_ text: BankText?) -> Bool {
         guard let text, text != .erased else { return false }
         let words = [text.payer, text.purpose, text.reference].flatMap { $0?.searchWords ?? [] }
-        if words.indices.contains(where: { start in phrases.contains { words[start...].starts(with: $0) } }) {
-            return true
-        }
+        if phrases.contains(where: { LineWords.has($0, in: words) }) { return true }
         guard words.contains(where: lastNames.contains) else { return false }
         let runs = words.indices.dropLast().flatMap { start in
             (2...4).map { words[start...].prefix($0).joined(separator: " ") }

@@ -27,8 +27,7 @@ extension GiftImports {
     /// Stores the lines of a statement. A very long one is still running afterwards. Idempotent.
     ///
     /// - Parameter certifiedElsewhere: Nil for the answer of the previous statement.
-    @discardableResult
-    package func reconcile(_ id: GiftImportID, certifiedElsewhere: Bool?, by user: UserID) async throws -> GiftImport {
+    package func reconcile(_ id: GiftImportID, certifiedElsewhere: Bool?, by user: UserID) async throws {
         let upload = try await giftImport(id, for: user).record
         guard upload.isReconciled else { throw upload.illegalTransition }
         let previous = try await statements(of: upload.organization, for: user).first { $0.status == .done }
@@ -37,7 +36,6 @@ extension GiftImports {
             _ = try await confirm(id, seen: nil, certifiedElsewhere: isCertified, by: user, in: txn)
         }
         try await advance(id)
-        return try await giftImport(id, for: user).record
     }
 
     /// Returns the imports that are bank statements, newest first.

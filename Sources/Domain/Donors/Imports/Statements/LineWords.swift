@@ -57,7 +57,7 @@ struct LineWords {
         return isNamed ? .name : hasCode ? .hint : .nothing
     }
 
-    private static func has(_ run: [String], in words: [String]) -> Bool {
+    static func has(_ run: [String], in words: [String]) -> Bool {
         words.indices.contains { words[$0...].starts(with: run) }
     }
 }

@@ -1,20 +1,7 @@
 internal import DomainCore
 
-/// A movement that a bank statement lists.
-struct StatementEntry {
-    /// See ``ImportRowReader/content(of:_:)``.
-    let content: [UInt8]
-    /// It has a donor only if the file states the payer's name by itself. Any other text is its description.
-    let payment: ImportedPayment
-}
-
 /// Reads the rows of a bank statement. Unlike ``RowClassifier``, it does not judge what the money is.
 struct StatementReader {
-    enum Outcome {
-        case line(StatementEntry)
-        case error(ImportPreview.LineError)
-    }
-
     private static let maxTextScalars = 500
     private static let textLimits: KeyValuePairs<ImportColumn, Int> = [
         .name: ContactDetails.nameCharacters, .reference: OfflineGift.referenceCharacters,
@@ -46,20 +33,23 @@ struct StatementReader {
         }
     }
 
-    /// Returns nil for a row that has moved no money: a header, a balance, or a pending or declined payment.
-    func read(_ row: CSVRows.Row) -> Outcome? {
-        let failure = { Outcome.error(.init(line: row.line, column: $0, detail: $1)) }
-        guard let cells = row.cells else {
-            return failure(nil, "The row has an unclosed quotation mark, or is too long.")
-        }
-        guard cells != reader.layout.headers, mayHaveMovedMoney(cells) else { return nil }
+    /// Returns nil for a row that has moved no money: a balance, or a pending or declined payment.
+    func read(_ row: CSVRows.Row) -> RowClassifier.Reading? {
+        var reading = RowClassifier.Reading(line: row.line)
         do {
-            return .line(try entry(cells))
+            let cells = try row.validCells()
+            guard mayHaveMovedMoney(cells) else { return nil }
+            let entry = try entry(cells)
+            reading.payment = entry.payment
+            reading.content = entry.content
+            reading.outcome = .gift
         } catch let error as ImportRowReader.Invalid {
-            return failure(error.column, error.detail)
+            reading.outcome = .error(.init(line: row.line, column: error.column, detail: error.detail))
         } catch {
-            return failure(nil, "The date or the amount can be read in two ways.")
+            let detail = "The date or the amount can be read in two ways."
+            reading.outcome = .error(.init(line: row.line, column: nil, detail: detail))
         }
+        return reading
     }
 
     private func mayHaveMovedMoney(_ cells: [String]) -> Bool {
@@ -73,7 +63,8 @@ struct StatementReader {
             && !cells.flatMap(\.searchWords).contains(where: Self.balanceWords.contains)
     }
 
-    private func entry(_ cells: [String]) throws -> StatementEntry {
+    /// The payment has a donor only if the file states the payer's name by itself. Any other text is its description.
+    private func entry(_ cells: [String]) throws -> (payment: ImportedPayment, content: [UInt8]) {
         var payment = try reader.payment(truncated(cells))
         payment.isNegative = payment.isNegative || isMarkedOutgoing(cells)
         (payment.isDebit, payment.entry.method) = (payment.isNegative, .transfer)
@@ -84,7 +75,7 @@ struct StatementReader {
         if payer != payment.entry.donor?.name { payment.entry.donor = payer.map { ContactDetails(name: $0) } }
         let rest = values(at: textIndexes, cells).filter { $0 != payer }.joined(separator: " · ")
         payment.description = rest.isEmpty ? nil : String(rest.unicodeScalars.prefix(Self.maxTextScalars))
-        return StatementEntry(content: content, payment: payment)
+        return (payment, content)
     }
 
     private func isMarkedOutgoing(_ cells: [String]) -> Bool {
