@@ -1,3 +1,4 @@
+import Glibc
 import KVStore
 import NIOCore
 import NIOPosix
@@ -50,6 +51,31 @@ struct LoopThreadTests {
         gate.signal()
         await loop.ended()
         #expect(notes.lines == [0, 1, 2])
+    }
+
+    @Test("a timer does not wait for the end of a long batch from other threads")
+    func longBatch() async {
+        let loop = LoopThread()
+        let notes = Notes()
+        let gate = Monitor(false)
+        await withCheckedContinuation { continuation in
+            loop.enqueue {
+                continuation.resume()
+                gate.wait { isOpen, _ in isOpen ? () : nil }
+                loop.enqueue(after: .zero) { notes.lines.append(-1) }
+            }
+        }
+        for number in 0..<12 {
+            loop.enqueue {
+                usleep(20_000)
+                notes.lines.append(number)
+            }
+        }
+        gate.withLock { $0 = true }
+        gate.signal()
+        await loop.ended()
+        #expect(notes.lines.filter { $0 >= 0 } == Array(0..<12))
+        #expect(notes.lines.firstIndex(of: -1) == 4)
     }
 
     @Test("an action deferred to the end of a round runs last, or promptly outside a round")

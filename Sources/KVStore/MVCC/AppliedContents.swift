@@ -13,6 +13,8 @@ struct AppliedContents: PartitionContents {
 
     private var cacheOnly: CacheOnlyScope { loop?.store.cacheOnly ?? .unrestricted }
 
+    private var isLoopBudgetSpent: Bool { loop?.transactions.bytesReadInTick ?? 0 >= ReadBudget.loopBytesPerTick }
+
     /// See ``StateMachine/vacancy(of:)``. It is also nil if that would take the disk.
     func vacancy(of draft: DraftParts) -> LogIndex? { cacheOnly { machine.vacancy(of: draft) } }
 
@@ -53,6 +55,8 @@ struct AppliedContents: PartitionContents {
         var entries: [StoredEntry?] = []
         entries.reserveCapacity(keys.count)
         var (returnedBytes, storedBytes) = (0, 0)
+        if isLoopBudgetSpent { return .entries([]) }
+        defer { loop?.transactions.bytesReadInTick += storedBytes }
         do throws(StateMachineError) {
             for key in keys where returnedBytes < WireLimits.readBytes && storedBytes < ReadBudget.loopBytes {
                 let entry = try cacheOnly { () throws(StateMachineError) in
@@ -72,9 +76,14 @@ struct AppliedContents: PartitionContents {
         guard machine.facts.owns(range) else { return .outcome(.wrongPartition(epoch: epoch)) }
         do throws(StateMachineError) {
             let budget = loop.map { ReadBudget.loop(for: limit, maxEntries: $0.options.transactions.loopScanEntries) }
+            if isLoopBudgetSpent {
+                try PartitionReader.check(range, limit)
+                return .page(.deferred(range, limit))
+            }
             let page = try cacheOnly { () throws(StateMachineError) in
                 try machine.entries(in: range, at: timestamp, limit: limit.forOneResponse, budget: budget ?? .unlimited)
             }
+            loop?.transactions.bytesReadInTick += page.entries.reduce(0) { $0 + $1.key.count + $1.entry.storedBytes }
             return .page(page)
         } catch {
             return response(to: error)

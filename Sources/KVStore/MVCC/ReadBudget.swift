@@ -14,6 +14,9 @@ struct ReadBudget {
     static let unlimited = ReadBudget(rows: .max)
     static let readerThread = ReadBudget(rows: 250_000, bytes: 256 << 20)
     static let loopBytes = 4 << 20
+    /// What all reads together take on the loop between two ticks. The others go to the read pool, because a burst of
+    /// large ones would delay the heartbeats until the followers elect another leader.
+    static let loopBytesPerTick = 8 << 20
 
     /// Returns the budget of a scan on the store loop.
     ///

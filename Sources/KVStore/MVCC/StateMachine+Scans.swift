@@ -35,9 +35,7 @@ extension StateMachine {
             return page
         } catch {
             guard StateMachineError(error).isCacheMiss else { throw StateMachineError(error) }
-            var page = EntryPage(entries: [], next: limit.isReversed ? range.upper : range.lower)
-            page.interruption = .notCached
-            return page
+            return .deferred(range, limit)
         }
     }
 
@@ -64,5 +62,14 @@ extension StateMachine {
         var walk = RangeWalk(keys, over: range, at: .max, isReversed: false, budget: budget)
         // After an error the gap is dropped, so that the next scan meets the error too.
         return (try? walk.visit(engine) { _, _, _ in true }) != nil
+    }
+}
+
+extension EntryPage {
+    /// Returns a page that is interrupted at its start, so that the read pool does the whole scan.
+    static func deferred(_ range: KeyRange, _ limit: ScanLimit) -> EntryPage {
+        var page = EntryPage(entries: [], next: limit.isReversed ? range.upper : range.lower)
+        page.interruption = .notCached
+        return page
     }
 }

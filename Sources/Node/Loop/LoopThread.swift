@@ -12,7 +12,8 @@ internal import NIOPosix
 ///
 /// Each round runs the actions from other threads, then due timers, then the actions that the loop itself deferred. So
 /// a deferred action sees, and can batch, everything that arrived in the meantime. Timers that become due during a
-/// round wait for the next one, so a tick that overruns its interval cannot starve other work.
+/// round wait for the next one, so a tick that overruns its interval cannot starve other work. Conversely, a long batch
+/// from other threads takes several rounds, so that heartbeats are sent and received meanwhile.
 ///
 /// Peer messages are sent and received on this same thread (``eventLoop``), because waking another thread would cost
 /// more than processing most of them. Regardless of load, connections are polled every few rounds, and after each
@@ -179,9 +180,12 @@ public final class LoopThread: LoopExecutor, ConcurrentReadExecutor, Sendable {
         if local.isOver { return }
         local.isInRound = true
         local.consecutiveRounds += 1
-        inbox.withLock { swap(&local.arrived, &$0.actions) }
+        if local.arrived.isEmpty {
+            inbox.withLock { swap(&local.arrived, &$0.actions) }
+            counters.loopActions.add(local.arrived.count)
+        }
         counters.loopRounds.add(1)
-        counters.loopActions.add(local.arrived.count + local.deferred.count)
+        counters.loopActions.add(local.deferred.count)
         let start = monotonicNanoseconds()
         // An overdue timer reveals a pause between rounds: in a connection's handler, or without a processor.
         let pauseStart = min(start, local.nextDeadline ?? start)
@@ -200,7 +204,7 @@ public final class LoopThread: LoopExecutor, ConcurrentReadExecutor, Sendable {
 
     /// Schedules another round if there is work, and otherwise sleeps.
     private func scheduleNextRound(afterLongRound: Bool) {
-        let isDone = local.deferred.isEmpty
+        let isDone = local.deferred.isEmpty && local.arrived.isEmpty
         let isAwake = inbox.withLock { inbox in
             if isDone, inbox.actions.isEmpty {
                 inbox.isAwake = false
@@ -234,6 +238,8 @@ public final class LoopThread: LoopExecutor, ConcurrentReadExecutor, Sendable {
     private static let pause = TimeAmount.microseconds(10)
     private static let secondPause = TimeAmount.microseconds(50)
     private static let longRoundNanoseconds: UInt64 = 2_000_000
+    /// The time in a round for actions from other threads: about a heartbeat interval.
+    private static let maxInboxNanoseconds: UInt64 = 50_000_000
 
     // MARK: Timers
 
@@ -281,8 +287,13 @@ public final class LoopThread: LoopExecutor, ConcurrentReadExecutor, Sendable {
         /// Runs inbox actions, then due timers, then deferred actions. Anything that the last of these defer runs in
         /// the next round.
         func run(at now: UInt64) {
-            for action in arrived { action.run() }
-            arrived.removeAll(keepingCapacity: true)
+            var count = 0
+            for action in arrived {
+                action.run()
+                count += 1
+                if count % 4 == 0, monotonicNanoseconds() - now >= LoopThread.maxInboxNanoseconds { break }
+            }
+            arrived.removeFirst(count)
             while let next = timers.min, next.deadline <= now { timers.removeMin().action() }
             swap(&deferred, &spare)
             for action in spare { action.run() }

@@ -60,7 +60,9 @@ class Tenant(Application):
                     served += 1
                 else:
                     assert response.status == 503, response.read()
-                    refusals.add(json.load(response)["detail"])
+                    problem = json.load(response)
+                    assert "detail" in problem, problem
+                    refusals.add(problem["detail"])
                     connection.close()
         say(f"{served} of {count} requests were served; refusals: {refusals}")
         return served, " ".join(refusals)
@@ -103,6 +105,9 @@ def greedy(cluster, neighbour, give, request):
     wait_for(lambda: not any(map(app.metric, ["waiters", "connections", "held_bytes"])), "the shares are returned", 45)
     for node in cluster:
         memory.expect_peak_below(node, MAX_NODE_BYTES)
+        metrics = cluster.operator.send("GET", "/metrics", node=node).expect().text
+        pause = re.search(r"^gala_loop_longest_pause_seconds (\S+)", metrics, re.MULTILINE)[1]
+        say(f"its loop has paused for at most {float(pause):.2f} s")
 
 
 @pytest.fixture

@@ -78,6 +78,34 @@ import Testing
         started.cluster.end()
     }
 
+    /// A loop that served them all at once would send no heartbeats meanwhile.
+    @Test(arguments: [false, true]) func aBurstOfLargeReadsIsSpreadOverTime(scans: Bool) throws {
+        try write(Self.value)
+        let moment = try started.timestamp()
+        let (cluster, key, count) = (started.cluster, Self.keys[1], 40)
+        let loop = cluster.loop(try caller())
+        var arrivals: [UInt64] = []
+        let receive = { (content: StoredEntry.Content?) in
+            #expect(content == .bytes(Self.value(1)))
+            arrivals.append(cluster.nanoseconds)
+        }
+        for number in 0..<count {
+            if scans {
+                let limit = ScanLimit(entries: 1, valueBytes: nil, isReversed: number % 2 == 0)
+                loop.scan(KeyRange(key, key + [0]), at: moment, limit: limit, patience: .seconds(5)) {
+                    receive(try? $0.get().entries.first?.entry.content)
+                }
+            } else {
+                loop.entries(of: [key], at: moment, patience: .seconds(5)) { receive(try? $0.get()[0]?.content) }
+            }
+        }
+        cluster.run(milliseconds: 5_000) { arrivals.count == count }
+        #expect(arrivals.count == count)
+        let mostAtOnce = Dictionary(grouping: arrivals, by: \.self).values.map(\.count).max() ?? 0
+        #expect(mostAtOnce <= count / 4)
+        cluster.end()
+    }
+
     /// The limit applies to the returned versions, not to the keys' current values.
     @Test func aHistoricalPageHasTheSameSizeLimitAsACurrentOne() throws {
         try write(Self.value)

@@ -68,6 +68,8 @@ final class Transactions {
     var recordHorizon = RecordHorizon()
     var writeQueue = WriteQueue<QueuedWrite>()
     var retryQueues = RetryQueues()
+    /// See ``ReadBudget/loopBytesPerTick``.
+    var bytesReadInTick = 0
 
     struct Alarm: Comparable {
         let tick: Int
@@ -161,6 +163,7 @@ final class Transactions {
     }
 
     func tick() {
+        bytesReadInTick = 0
         let now = currentTime
         let visited = leaderships(includingQuiescent: now.tick % Self.tidyTicks == 0)
         for own in visited where !own.isOver && own.participant.isDue(at: now.tick) {
