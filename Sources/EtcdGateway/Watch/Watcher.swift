@@ -11,6 +11,9 @@ struct Watcher: Sendable {
     /// How long an idle watch outlives its API key.
     private static let wait = Duration.seconds(2)
     private static let progressInterval = Duration.seconds(10)
+    /// Until a watch is this far behind, each new commit has a message of its own. etcd does the same, so some clients
+    /// look only at a message's first event.
+    private static let maxUnbatchedCommits = 128
 
     let view: NamespaceView
     /// The first messages: that it was created, and that it has ended if it cannot run.
@@ -18,6 +21,7 @@ struct Watcher: Sendable {
     private let gateway: Gateway
     private let request: WatchRequest
     private let caller: Caller?
+    private let createdAt: Timestamp
     private var watch: Watch?
 
     var canRun: Bool { watch != nil }
@@ -27,6 +31,7 @@ struct Watcher: Sendable {
         (view, caller) = try await gateway.open(call, for: [.read])
         if request.span.isOneKey { try view.scope.check(request.span.key) }
         let present = try await view.present()
+        createdAt = present.revision
         guard !request.span.isEmpty, request.start != .zero else {
             let reason = request.span.isEmpty ? "mvcc: watcher range is empty" : EtcdError.compacted.message
             confirmation = [gateway.header(present.revision).refusingWatch(because: reason)]
@@ -42,7 +47,7 @@ struct Watcher: Sendable {
 
     /// Sends events until their history is gone or a commit is too large, and then says so.
     ///
-    /// - Parameter batchBytes: Commits share a message until it has this size.
+    /// - Parameter batchBytes: While it catches up, commits share a message until it has this size.
     /// - Throws: `CancellationError`, or an error after which the client must watch again.
     func run(batchBytes: Int, _ send: Send) async throws {
         guard var watch else { return }
@@ -86,10 +91,11 @@ struct Watcher: Sendable {
     /// Returns whether the filters have left an event.
     private func deliver(_ commits: ArraySlice<WatchPage.Commit>, batchBytes: Int, _ send: Send) async throws -> Bool {
         var (rest, hasSent) = (commits, false)
+        let isCatchingUp = commits.count > Self.maxUnbatchedCommits || commits.contains { $0.timestamp <= createdAt }
         while !rest.isEmpty {
             let batch = try await retryingDuringOutage { try await EventBatch(beginning: rest, request, in: view) }
             rest = rest.dropFirst(batch.commitCount)
-            let messages = batch.messages(ofBytes: batchBytes, header)
+            let messages = batch.messages(ofBytes: isCatchingUp ? batchBytes : 0, header)
             if messages.isEmpty { continue }
             try await send(messages)
             withExtendedLifetime(batch) {}

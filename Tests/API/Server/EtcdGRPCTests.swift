@@ -171,6 +171,20 @@ import Testing
         }
     }
 
+    @Test func eachNewRevisionHasAMessageOfItsOwn() async throws {
+        try await Self.run { client in
+            let stream = client.open("Watch/Watch")
+            client.send(.watch(.key("a")), on: stream)
+            _ = try await client.next(on: stream)
+            let puts = (0..<100).map { client.start("KV/Put", .key("a", "\($0)")) }
+            for put in puts { _ = try await client.next(on: put) }
+            for _ in puts {
+                let events = try await client.next(on: stream).list(11)
+                try #require(events.count == 1)
+            }
+        }
+    }
+
     @Test func progressFollowsTheEventsOfAllWatches() async throws {
         try await Self.run { client in
             var revisions: [Int64] = []
