@@ -105,7 +105,7 @@ package final class NamespaceView: Sendable {
             let permit = runtime.admitNow(bytes: value.count)
         else { return nil }
         runtime.countWritten(rows: 1, bytes: key.count + value.count)
-        direct.put(value, atStored: stored, patience: timeout, trace: trace, reply: reply)
+        direct.put(value, atStored: stored, timeout: timeout, trace: trace, reply: reply)
         return permit
     }
 }

@@ -210,7 +210,7 @@ final class NodeControl: ClusterInspector, ClusterOperator {
 
     func finalizeUpgrade(lost: [UInt64]) async throws(ClusterOperationError) {
         try await order { loop, reply in
-            loop.orderUpgrade(lost: lost.map { NodeID($0) }, patienceTicks: Self.upgradeTicks, reply: reply)
+            loop.orderUpgrade(lost: lost.map { NodeID($0) }, timeoutTicks: Self.upgradeTicks, reply: reply)
         }
     }
 

@@ -33,7 +33,7 @@ package protocol DirectBackend: Sendable {
     func put(
         _ value: [UInt8],
         atStored key: [UInt8],
-        patience: Duration,
+        timeout: Duration,
         trace: String,
         reply: @escaping @Sendable (Result<KeyVersion, KeyValueError>) -> Void
     )

@@ -37,11 +37,11 @@ extension StoreLoop {
     package func put(
         _ value: [UInt8],
         atStored key: [UInt8],
-        patience: Duration,
+        timeout: Duration,
         reply: @escaping (Result<KeyVersion, KeyValueError>) -> Void
     ) {
         let draft = TransactionDraft(changes: [.init(key: key, .put(value))])
-        write(draft, nil, until: ticks + ticks(of: patience), reply: reply)
+        write(draft, nil, until: ticks + ticks(of: timeout), reply: reply)
     }
 
     /// Reads a page of entries; see ``KeyValueService/page(prefix:from:at:limit:_:)``.

@@ -18,12 +18,12 @@ extension Node: DirectBackend {
     package func put(
         _ value: [UInt8],
         atStored key: [UInt8],
-        patience: Duration,
+        timeout: Duration,
         trace: String,
         reply: @escaping @Sendable (Result<KeyVersion, KeyValueError>) -> Void
     ) {
         startRequest(trace: trace) { loop, call in
-            loop.put(value, atStored: key, patience: patience) { response in call.end { reply(response) } }
+            loop.put(value, atStored: key, timeout: timeout) { response in call.end { reply(response) } }
         } orElse: {
             reply(.failure(.outcomeUnknown))
         }

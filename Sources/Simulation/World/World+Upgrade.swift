@@ -39,7 +39,7 @@ extension World {
         process.run { [unowned self] in
             guard let loop = process.loop else { return }
             trace.note(.finalize, machine.id.rawValue, text: "asked of \(machine.id)")
-            loop.orderUpgrade(lost: lostNodes, patienceTicks: 500) { [unowned self] outcome in
+            loop.orderUpgrade(lost: lostNodes, timeoutTicks: 500) { [unowned self] outcome in
                 guard !process.isDead else { return }
                 trace.note(.finalize, machine.id.rawValue, text: "\(machine.id) says \(outcome)")
                 if outcome == .done, loop.level < .newest {

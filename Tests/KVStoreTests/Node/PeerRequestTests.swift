@@ -19,9 +19,9 @@ struct PeerRequestTests {
         var all: [[UInt8]?] = []
     }
 
-    private func ask(_ cluster: LoopCluster, _ bytes: [UInt8], patienceTicks: Int = 50) -> Replies {
+    private func ask(_ cluster: LoopCluster, _ bytes: [UInt8], timeoutTicks: Int = 50) -> Replies {
         let replies = Replies()
-        cluster.loop(1).ask(NodeID(2), about: partition, bytes, patienceTicks: patienceTicks) { replies.all.append($0) }
+        cluster.loop(1).ask(NodeID(2), about: partition, bytes, patienceTicks: timeoutTicks) { replies.all.append($0) }
         return replies
     }
 
@@ -46,8 +46,8 @@ struct PeerRequestTests {
         defer { cluster.end() }
         var questions: [InboundRequest] = []
         cluster.loop(2).requestHandler = { question, _, _ in questions.append(question) }
-        let replies = ask(cluster, [1], patienceTicks: 10)
-        let late = ask(cluster, [2], patienceTicks: 10)
+        let replies = ask(cluster, [1], timeoutTicks: 10)
+        let late = ask(cluster, [2], timeoutTicks: 10)
         cluster.run(milliseconds: 50)
         cluster.loop(2).respond([3], to: questions[0])
         cluster.run(milliseconds: 100)
@@ -62,7 +62,7 @@ struct PeerRequestTests {
         let cluster = try started()
         defer { cluster.end() }
         cluster.loses = { if case .forwarded = $0 { true } else { false } }
-        let replies = ask(cluster, [1], patienceTicks: 20)
+        let replies = ask(cluster, [1], timeoutTicks: 20)
         cluster.run(milliseconds: 150)
         #expect(replies.all.isEmpty)
         cluster.run(milliseconds: 100)
@@ -73,7 +73,7 @@ struct PeerRequestTests {
         let cluster = try started(3)
         defer { cluster.end() }
         cluster.loop(2).requestHandler = { _, _, _ in }
-        let replies = ask(cluster, [1], patienceTicks: 1_000)
+        let replies = ask(cluster, [1], timeoutTicks: 1_000)
         cluster.run(milliseconds: 20)
         cluster.loop(1).connectionLost(to: NodeID(3))
         #expect(replies.all.isEmpty)
@@ -84,7 +84,7 @@ struct PeerRequestTests {
     @Test func aRestartedProcessDoesNotKnowEarlierRequests() throws {
         let cluster = try started()
         defer { cluster.end() }
-        let unmet = ask(cluster, [1], patienceTicks: 1_000)
+        let unmet = ask(cluster, [1], timeoutTicks: 1_000)
         cluster.loop(1).connected(to: NodeID(2), incarnation: 5)
         #expect(unmet.all.isEmpty, "the request may have reached this incarnation")
         cluster.loop(1).connected(to: NodeID(2), incarnation: 5)
@@ -97,7 +97,7 @@ struct PeerRequestTests {
         let cluster = try started()
         defer { cluster.end() }
         cluster.loop(2).requestHandler = nil
-        let replies = ask(cluster, [1], patienceTicks: 100_000)
+        let replies = ask(cluster, [1], timeoutTicks: 100_000)
         var hasEnded = false
         cluster.loop(1).end { hasEnded = true }
         cluster.run(milliseconds: 5_000)

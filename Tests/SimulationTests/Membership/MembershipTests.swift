@@ -184,7 +184,7 @@ import Testing
         cluster.run(seconds: 3)
         func finalize(lost: [UInt64]) throws -> AdminOutcome? {
             var outcome: AdminOutcome?
-            try cluster.loop(1).orderUpgrade(lost: lost.map { NodeID($0) }, patienceTicks: 1000) { outcome = $0 }
+            try cluster.loop(1).orderUpgrade(lost: lost.map { NodeID($0) }, timeoutTicks: 1000) { outcome = $0 }
             cluster.run { outcome != nil }
             return outcome
         }

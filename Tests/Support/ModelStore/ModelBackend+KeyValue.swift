@@ -76,12 +76,12 @@ extension ModelBackend: DirectBackend {
     package func put(
         _ value: [UInt8],
         atStored key: [UInt8],
-        patience: Duration,
+        timeout: Duration,
         trace: String,
         reply: @escaping @Sendable (Result<KeyVersion, KeyValueError>) -> Void
     ) {
         let draft = TransactionDraft(changes: [.init(key: key, .put(value))])
-        _ = commit(draft, attempt(age: nil), patience: patience, trace: trace) { result in
+        _ = commit(draft, attempt(age: nil), patience: timeout, trace: trace) { result in
             reply(result.map { KeyVersion($0) }.mapError { KeyValueError($0) })
         }
     }

@@ -103,15 +103,15 @@ extension StoreLoop {
     ///
     /// Every node is queried first. The upgrade is refused if one does not respond or does not support the level.
     public func orderUpgrade(patienceTicks: Int, reply: @escaping (AdminOutcome) -> Void) {
-        orderUpgrade(lost: [], patienceTicks: patienceTicks, reply: reply)
+        orderUpgrade(lost: [], timeoutTicks: patienceTicks, reply: reply)
     }
 
     /// - Parameter lost: Nodes that are down and will never return. They become gone, and are not waited for.
-    package func orderUpgrade(lost: [NodeID], patienceTicks: Int, reply: @escaping (AdminOutcome) -> Void) {
+    package func orderUpgrade(lost: [NodeID], timeoutTicks: Int, reply: @escaping (AdminOutcome) -> Void) {
         var waiting = peers.count + 1
         let heard = { [unowned self] in
             waiting -= 1
-            if waiting == 0 { upgradeIfReady(lost: lost, timeoutTicks: patienceTicks, reply: reply) }
+            if waiting == 0 { upgradeIfReady(lost: lost, timeoutTicks: timeoutTicks, reply: reply) }
         }
         for other in peers { requestState(of: other, timeoutTicks: Self.levelTicks, then: heard) }
         heard()

@@ -29,14 +29,14 @@ extension StoreLoop {
         trace: String? = nil,
         reply: @escaping ([UInt8]?) -> Void
     ) {
-        ask(other, about: partition, request, patienceTicks: patienceTicks, trace: trace, for: .caller(reply))
+        ask(other, about: partition, request, timeoutTicks: patienceTicks, trace: trace, for: .caller(reply))
     }
 
     func ask(
         _ other: NodeID,
         about partition: PartitionID,
         _ request: [UInt8],
-        patienceTicks: Int,
+        timeoutTicks: Int,
         trace: String?,
         for requester: OutboundRequests.Requester
     ) {
@@ -44,7 +44,7 @@ extension StoreLoop {
         guard state != .over, other != node, outboundRequests.count < options.maxExecutions else {
             return complete(ask, nil)
         }
-        let number = outboundRequests.add(ask, lastTick: ticks + max(1, patienceTicks))
+        let number = outboundRequests.add(ask, lastTick: ticks + max(1, timeoutTicks))
         sendMessage(.request(partition, request), number, incarnation, trace: trace ?? self.trace, to: other)
     }
 

@@ -31,7 +31,7 @@ extension StoreLoop {
         patience: Duration,
         reply: @escaping (Result<[StoredEntry?], TransactionError>) -> Void
     ) {
-        entries(of: keys, at: timestamp, valueBytes: nil, patience: patience, reply: reply)
+        entries(of: keys, at: timestamp, valueBytes: nil, timeout: patience, reply: reply)
     }
 
     /// - Parameter valueBytes: See ``ScanLimit/valueBytes``.
@@ -39,12 +39,12 @@ extension StoreLoop {
         of keys: [[UInt8]],
         at timestamp: Timestamp,
         valueBytes: Int?,
-        patience: Duration,
+        timeout: Duration,
         reply: @escaping (Result<[StoredEntry?], TransactionError>) -> Void
     ) {
         transactions.counts.readTrips += 1
-        let lastTick = lastTick(patience)
-        verifyIssued(for: timestamp, timeout: patience) { [unowned self] refusal in
+        let lastTick = lastTick(timeout)
+        verifyIssued(for: timestamp, timeout: timeout) { [unowned self] refusal in
             if let refusal { return reply(.failure(refusal)) }
             transactions.read(keys, at: timestamp, valueBytes: valueBytes, until: lastTick, reply: reply)
         }

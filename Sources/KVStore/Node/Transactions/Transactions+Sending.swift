@@ -161,7 +161,7 @@ extension Transactions {
                 leader,
                 about: send.partition,
                 witness?.prefixed(to: bytes) ?? bytes,
-                patienceTicks: timeoutTicks(of: send),
+                timeoutTicks: timeoutTicks(of: send),
                 trace: send.trace,
                 for: .send(send, trial: trial)
             )

@@ -129,7 +129,7 @@ public struct Database: Sendable {
         patience: Duration = .seconds(5)
     ) async throws(TransactionError) -> Snapshot {
         if let timestamp { return Snapshot(backend, at: timestamp) }
-        if let scope = ReadScope.of(self) { return try await scope.snapshot(patience: patience) }
+        if let scope = ReadScope.of(self) { return try await scope.snapshot(timeout: patience) }
         return Snapshot(backend, at: try await backend.timestamp(patience: patience))
     }
 }

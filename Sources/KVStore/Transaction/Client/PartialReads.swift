@@ -85,7 +85,7 @@ extension TransactionBackend {
         _ keys: [[UInt8]],
         at timestamp: Timestamp,
         valueBytes: Int,
-        patience: Duration
+        timeout: Duration
     ) async throws(TransactionError) -> [StoredEntry?] {
         var entries: [StoredEntry?] = []
         while entries.count < keys.count {
@@ -93,10 +93,10 @@ extension TransactionBackend {
             let found: [StoredEntry?]
             if let node = self as? any LoopTransactionBackend {
                 found = try await node.transacting(orElse: .stopping) { loop, reply in
-                    loop.entries(of: batch, at: timestamp, valueBytes: valueBytes, patience: patience, reply: reply)
+                    loop.entries(of: batch, at: timestamp, valueBytes: valueBytes, timeout: timeout, reply: reply)
                 }
             } else {
-                found = try await read(batch, at: timestamp, patience: patience).map { $0?.truncated(to: valueBytes) }
+                found = try await read(batch, at: timestamp, patience: timeout).map { $0?.truncated(to: valueBytes) }
             }
             entries += found
         }

@@ -104,10 +104,10 @@ package final class ReadScope: @unchecked Sendable {
     }
 
     /// Returns the shared snapshot, and takes a new one if it is outdated.
-    func snapshot(patience: Duration) async throws(TransactionError) -> Snapshot {
+    func snapshot(timeout: Duration) async throws(TransactionError) -> Snapshot {
         if let last, !last.isOutdated { return last.snapshot }
         let (generation, backend) = (generation, database.backend)
-        let timestamp = try await backend.timestamp(patience: patience)
+        let timestamp = try await backend.timestamp(patience: timeout)
         let snapshot = Snapshot(backend, at: timestamp, SnapshotCache())
         share(snapshot, requestedIn: generation)
         return snapshot

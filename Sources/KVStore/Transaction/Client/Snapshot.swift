@@ -41,7 +41,7 @@ public struct Snapshot: Sendable {
         if let memory, memory.missing(of: keys).isEmpty {
             return memory.entries(of: keys).map { $0?.truncated(to: valueBytes) }
         }
-        return try await backend.read(keys, at: timestamp, valueBytes: valueBytes, patience: timeout)
+        return try await backend.read(keys, at: timestamp, valueBytes: valueBytes, timeout: timeout)
     }
 
     /// Announces keys that will be read. They are fetched with the next read that needs a round trip, so this never

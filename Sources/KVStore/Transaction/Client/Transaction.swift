@@ -316,7 +316,7 @@ public final class Transaction {
             begun = first.snapshot
             isOutdated = true
         } else if let scope {
-            begun = try await scope.snapshot(patience: timeout)
+            begun = try await scope.snapshot(timeout: timeout)
         } else {
             begun = Snapshot(backend, at: try await backend.timestamp(patience: timeout))
         }
