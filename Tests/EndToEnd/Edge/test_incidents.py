@@ -98,6 +98,8 @@ def test_a_node_with_old_accounts_is_an_incident_until_it_has_the_file(host):
     wait_for(mails, "the incident is mailed", seconds=60, interval=1)
 
     shutil.copy(current, copy)
+    # Until it has read the file, the node issues tokens that the file ends.
+    wait_for(lambda: cluster.operator.send("GET", "/v1/cluster", node=3).status == 401, "the old token ends")
     cluster.sign_in_operator()
     wait_for(lambda: "have the same accounts" in (text := doctor()) and " differ " not in text, "the incident ends")
     check(len(mails()) == 1, "one mail for all nodes")
