@@ -239,7 +239,7 @@ let testSupport: [Target] = [
     .support("TestTier", []),
     .support("TestAssertions", []),
     .support("SimulationTestSupport", ["Simulation"]),
-    .support("APITestSupport", ["API", "DomainHarness", .hummingbird("Testing")]),
+    .support("APITestSupport", ["API", "DomainHarness", "TestAssertions", .hummingbird("Testing")]),
     .support("EmbeddedNode", ["GalaCertificates", "GalaNode", "KVStore", "Raft", .logging]),
     .support("ModelStore", ["KVStore", "Raft", .locks]),
     .support("DomainHarness", ["Domain", "KVStore", "ModelStore", "PaymentSandbox", "Raft", .locks]),

@@ -61,7 +61,8 @@ import Testing
         let connections = min(10_000, FileDescriptors.connections(of: limit))
         let tables = FileDescriptors.tables(of: limit, connections: connections)
         let spare = limit - tables - connections * 11 / 10
-        #expect(tables >= 256 && spare >= 256)
+        #expect(tables >= 256)
+        #expect(spare >= 256)
     }
 
     @Test func theEtcdGatewayIsOffByDefaultAndHasNoLoginOnlyOnLoopback() throws {
@@ -112,7 +113,8 @@ import Testing
         try expectEqual(read(String(file), environment).localValues, ["attachments.bytes": 3_000_000])
         let arguments = CapabilitySettings.rewriting(["--attachments-bytes", "4000000", "--node-id", "2"])
         let serve = try Serve.parse(arguments)
-        #expect(serve.capabilitySettings == ["attachments.bytes=4000000"] && serve.nodeId == "2")
+        #expect(serve.capabilitySettings == ["attachments.bytes=4000000"])
+        #expect(serve.nodeId == "2")
     }
 
     @Test func aFileAloneIsSufficient() throws {
@@ -151,7 +153,9 @@ import Testing
             "http.metrics": "token",
         ]
         let policy = try read(Self.file, [:], options).policy
-        #expect(policy.declinesPerUser == 3 && policy.declinesPerAddress == 7 && policy.unconfirmedPerDay == 0)
+        #expect(policy.declinesPerUser == 3)
+        #expect(policy.declinesPerAddress == 7)
+        #expect(policy.unconfirmedPerDay == 0)
         #expect(policy.refusesCommonPasswords && policy.requiresAdminSecondFactor)
         #expect(policy.listsApprovedOnly && policy.metricsRequireToken)
         #expect(violations(Self.file, [:], ["events.listing": "some"]) == ["--events-listing: must be all or approved"])

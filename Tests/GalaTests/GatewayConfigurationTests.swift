@@ -26,7 +26,8 @@ import Testing
         ])
         #expect(gateway?.methods == [.ideal, .card])
         #expect(gateway?.cardPage == "https://pay.example.org/card")
-        #expect(gateway?.url == "https://api.stripe.com" && gateway?.answerSeconds == 5)
+        #expect(gateway?.url == "https://api.stripe.com")
+        #expect(gateway?.answerSeconds == 5)
         #expect(gateway?.currencies?.map(\.code).sorted() == ["EUR", "USD"])
     }
 
@@ -46,7 +47,8 @@ import Testing
 
     @Test func secretsAreRead() throws {
         let secrets = try GatewaySecrets(text: Data(#"{"apiKey": "sk_a", "callbackSecrets": ["whsec_a"]}"#.utf8))
-        #expect(secrets.apiKey == "sk_a" && secrets.callbackSecrets == ["whsec_a"])
+        #expect(secrets.apiKey == "sk_a")
+        #expect(secrets.callbackSecrets == ["whsec_a"])
         for text in ["{}", #"{"apiKey": "", "callbackSecrets": ["a"]}"#, #"{"apiKey": "a", "callbackSecrets": []}"#] {
             #expect(throws: SecretFile.Unusable.self) { try GatewaySecrets(text: Data(text.utf8)) }
         }

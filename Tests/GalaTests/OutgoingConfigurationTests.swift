@@ -30,7 +30,8 @@ import Testing
         let digits = String(repeating: "a", count: 32)
         let valid = ["twilio.account": "AC" + digits, "twilio.from": "+1 500 555-0006", "twilio.secrets": "t"]
         let twilio = try #require(try outgoing(valid).twilio)
-        #expect(twilio.url == "https://api.twilio.com" && twilio.sender == "+15005550006")
+        #expect(twilio.url == "https://api.twilio.com")
+        #expect(twilio.sender == "+15005550006")
         for sender in ["MG" + digits, "Clean Water", "12345"] {
             try expectEqual(outgoing(valid.merging(["twilio.from": sender]) { $1 }).twilio?.sender, sender)
         }
@@ -146,7 +147,9 @@ import Testing
         let settings = ["mail.url": "smtp://mail.example.org:587", "mail.connections": "1", Self.secrets: "s"]
         let options = try outgoing(settings).options(secrets(text))
         let client = MailOAuth(username: "u", tokenURL: "https://example.org/token", clientID: "i", clientSecret: "s")
-        #expect(options.mail?.oauth == client && options.mail?.login == nil && options.mailsAtOnce == 1)
+        #expect(options.mail?.oauth == client)
+        #expect(options.mail?.login == nil)
+        #expect(options.mailsAtOnce == 1)
         for (old, new, member) in [
             ("https", "http", "tokenURL"), ("clientID", "scope", "clientID"), ("clientSecret", "password", "password"),
         ] {
@@ -221,6 +224,8 @@ import Testing
         try FileManager.default.setAttributes([.posixPermissions: 0o600], ofItemAtPath: path)
         violations = []
         let settings = outgoing.settings(outgoing.readSecrets(&violations))
-        #expect(violations.isEmpty && settings.hasMail && settings.linkKeys.count == 1)
+        #expect(violations.isEmpty)
+        #expect(settings.hasMail)
+        #expect(settings.linkKeys.count == 1)
     }
 }

@@ -29,9 +29,8 @@ import Testing
         try expectEqual(fixture.histories().count, 1)
         expectEqual(index.fulls, [checkpoints[0]])
         #expect(index.windows == [checkpoints[0]...checkpoints[8]])
-        #expect(
-            index.plan(at: checkpoints[4] - 1)?.timestamp == checkpoints[3] && index.plan(at: checkpoints[0] - 1) == nil
-        )
+        #expect(index.plan(at: checkpoints[4] - 1)?.timestamp == checkpoints[3])
+        #expect(index.plan(at: checkpoints[0] - 1) == nil)
         try expectEqual(fixture.record().restorable.rawValue, checkpoints[7])
         #expect(!fixture.cluster.state.withLock { $0.isHeld })
     }
@@ -160,7 +159,7 @@ import Testing
         #expect(fixture.cluster.state.withLock { $0.isHeld })
         try expectEqual(original.index().end, last)
         try expectEqual(fixture.restored(at: last, from: original), expected)
-        expect(try fixture.history().id != original.id)
+        try expectComparison(fixture.history().id, !=, original.id)
         try expectEqual(fixture.restored(at: diverged), fixture.cluster.rows(at: diverged))
 
         func choose(_ arguments: String...) throws -> String? {
@@ -179,7 +178,7 @@ import Testing
         try await expectEqual(fixture.step(first), taken)
         fixture.cluster.advance(seconds: 61)
         let last = try await fixture.step(first)
-        expect(last > taken)
+        expectComparison(last, >, taken)
         try expectEqual(fixture.restored(at: last), fixture.cluster.rows(at: last))
         try expectEqual(fixture.histories().count, 1)
         expect(!fixture.cluster.state.withLock { $0.isHeld })
@@ -272,7 +271,9 @@ import Testing
         try restored.writeSingleNode(to: new.location)
         let cluster = restored.id
         let settings = try JSONDecoder().decode(SettingsFile.self, from: Data(new.read("node.json", limit: .max) ?? []))
-        #expect(cluster != "old" && cluster.count <= 16 && settings.sections["cluster"] == ["id": .text(cluster)])
+        #expect(cluster != "old")
+        #expect(cluster.count <= 16)
+        #expect(settings.sections["cluster"] == ["id": .text(cluster)])
         try expectEqual(new.read("backup/key", limit: .max), [0, 255])
         try expectEqual(new.read("first-start", limit: .max), Array("FIRST_START=--bootstrap --restore\n".utf8))
         #expect(throws: Failure.self) { try restored.writeSingleNode(to: new.location) }

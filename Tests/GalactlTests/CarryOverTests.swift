@@ -81,7 +81,9 @@ import Testing
         let keys = try [rehearsal, live].map { model in
             Set(try rows(model)["ticket-sales", default: []].map { try $0.record(TicketSales.self).publicKey })
         }
-        #expect(!keys[0].isEmpty && keys[0].count == keys[1].count && keys[0].isDisjoint(with: keys[1]))
+        #expect(!keys[0].isEmpty)
+        #expect(keys[0].count == keys[1].count)
+        #expect(keys[0].isDisjoint(with: keys[1]))
     }
 }
 

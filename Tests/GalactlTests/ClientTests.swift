@@ -73,7 +73,8 @@ import Testing
         }
         try await withNodes([script]) { client, nodes in
             let listing = try await client.list(.prefix("a+/"))
-            #expect(listing.entries.map(\.key.bytes) == [[0xFF]] && listing.cursor.rawValue == "w")
+            #expect(listing.entries.map(\.key.bytes) == [[0xFF]])
+            #expect(listing.cursor.rawValue == "w")
             #expect(nodes[0].received[0].contains("prefix=a%2B%2F&"))
         }
     }
@@ -95,7 +96,8 @@ import Testing
                     values += commit.changes.map(\.value)
                 }
             }
-            #expect(values == ["", nil] && code == .cursorExpired)
+            #expect(values == ["", nil])
+            #expect(code == .cursorExpired)
             #expect(nodes[1].received == ["GET \(Self.root)/watch?prefix=&cursor=c2"])
         }
     }

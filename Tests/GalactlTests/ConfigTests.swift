@@ -58,7 +58,8 @@ import Testing
         let (count, received) = try await request { cluster in
             try await chosen.each(cluster) { _ = try await cluster.request(.POST, "/v1/jobs/\($0)/replay") }
         }
-        #expect(count == 1 && received.last == "POST /v1/jobs/1-2-3-4/replay")
+        #expect(count == 1)
+        #expect(received.last == "POST /v1/jobs/1-2-3-4/replay")
         for wrong in [[], ["1-2-3-4", "--all"], ["1-2-3-4", "--kind", "mail"]] {
             #expect(throws: (any Error).self) { try JobCommands.Selection.parse(wrong) }
         }

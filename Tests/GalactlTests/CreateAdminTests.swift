@@ -1,4 +1,5 @@
 import ArgumentParser
+import TestAssertions
 import Testing
 
 @testable import GalactlBackup
@@ -46,7 +47,7 @@ import Testing
             Self.find: Self.nobody, "POST /v1/users": (201, Self.donor), "GET /v1/users/7": (200, Self.donor),
             "PUT /v1/users/7/roles": (200, Self.admin),
         ])
-        #expect(try made.result.get().roles == ["donor", "admin"])
+        try expectEqual(made.result.get().roles, ["donor", "admin"])
         #expect(made.received == [Self.find, "POST /v1/users", "GET /v1/users/7", "PUT /v1/users/7/roles"])
     }
 
@@ -64,13 +65,13 @@ import Testing
             Self.find: Self.found(Self.donor), "POST /v1/sessions": (201, "{}"), "GET /v1/users/7": (200, Self.donor),
             "PUT /v1/users/7/roles": (200, Self.admin),
         ])
-        #expect(try made.result.get().roles == ["donor", "admin"])
+        try expectEqual(made.result.get().roles, ["donor", "admin"])
         #expect(made.received == [Self.find, "POST /v1/sessions", "GET /v1/users/7", "PUT /v1/users/7/roles"])
     }
 
     @Test func anExistingAdministratorIsReported() async throws {
         let made = try await make([Self.find: Self.found(Self.admin), "POST /v1/sessions": (201, "{}")])
-        #expect(try made.result.get().id == "7")
+        try expectEqual(made.result.get().id, "7")
         #expect(made.received == [Self.find, "POST /v1/sessions"])
     }
 

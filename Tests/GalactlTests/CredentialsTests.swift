@@ -3,6 +3,7 @@ import Foundation
 import GalaClient
 import NIOHTTP1
 import Synchronization
+import TestAssertions
 import Testing
 
 @testable import GalactlKit
@@ -129,15 +130,17 @@ import Testing
             try Data(text.utf8).write(to: URL(filePath: place))
         }
         let found = try #require(Credentials.find(in: places))
-        #expect(found.token == "1" && found.endpoint == "http://a:1" && found.password == nil)
+        #expect(found.token == "1")
+        #expect(found.endpoint == "http://a:1")
+        #expect(found.password == nil)
         #expect(Credentials.find(in: [places[0]]) == nil)
         #expect(Credentials.hidden(in: [places[0]]) == nil)
     }
 
     @Test func theFileProvidesTheEndpoints() throws {
         let file = try credentials(#"{"token": "t", "endpoint": "http://a:1/,http://b:2"}"#)
-        #expect(try ConnectionOptions.parse([]).endpoints(file) == ["http://a:1", "http://b:2"])
-        #expect(try ConnectionOptions.parse(["--endpoint", "http://c:3"]).endpoints(file) == ["http://c:3"])
-        #expect(try ConnectionOptions.parse([]).endpoints(nil).count == 3)
+        try expectEqual(ConnectionOptions.parse([]).endpoints(file), ["http://a:1", "http://b:2"])
+        try expectEqual(ConnectionOptions.parse(["--endpoint", "http://c:3"]).endpoints(file), ["http://c:3"])
+        try expectEqual(ConnectionOptions.parse([]).endpoints(nil).count, 3)
     }
 }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import TestAssertions
 import Testing
 
 @testable import GalactlKit
@@ -34,10 +35,9 @@ import Testing
              {"name": "node-certificate", "status": "warning", "detail": "soon"},
              {"name": "node-authority", "status": "ok", "detail": "valid"}]}
             """
-        #expect(
-            try await findings(diagnostics: (200, checks)) == [
-                "!! here: peers: no node 2", "warn here: node-certificate", "warn node 2: its certificates",
-            ]
+        try await expectEqual(
+            findings(diagnostics: (200, checks)),
+            ["!! here: peers: no node 2", "warn here: node-certificate", "warn node 2: its certificates"]
         )
     }
 
@@ -76,6 +76,6 @@ import Testing
     }
 
     @Test func aNodeOfAnEarlierReleaseDoesNotFail() async throws {
-        #expect(try await findings(diagnostics: Self.notFound) == ["warn node 2: its certificates"])
+        try await expectEqual(findings(diagnostics: Self.notFound), ["warn node 2: its certificates"])
     }
 }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import NIOHTTP1
+import TestAssertions
 import Testing
 
 @testable import GalactlBackup
@@ -79,7 +80,7 @@ import Testing
     }
 
     @Test func aPasswordIsTheFirstLine() throws {
-        #expect(try UserCreateAdmin.firstLine(Array("secret word\r\nrest".utf8)) == "secret word")
+        try expectEqual(UserCreateAdmin.firstLine(Array("secret word\r\nrest".utf8)), "secret word")
         #expect(throws: Failure.self) { try UserCreateAdmin.firstLine([]) }
         #expect(throws: Failure.self) { try UserCreateAdmin.firstLine([0xFF]) }
     }
@@ -152,13 +153,14 @@ import Testing
         for timeout in ["0", "3601"] {
             #expect(throws: (any Error).self) { try ConnectionOptions.parse(["--timeout", timeout]) }
         }
-        #expect(try ConnectionOptions.parse(["--timeout", "3600"]).timeout == 3_600)
-        #expect(try ConnectionOptions.parse([]).timeout == nil && ConnectionOptions.defaultTimeout == 10)
+        try expectEqual(ConnectionOptions.parse(["--timeout", "3600"]).timeout, 3_600)
+        try expectNil(ConnectionOptions.parse([]).timeout)
+        #expect(ConnectionOptions.defaultTimeout == 10)
     }
 
     @Test func endpointsAreTriedInOrder() throws {
         let options = try ConnectionOptions.parse(["--endpoint", "http://b:1/,https://a:2"])
-        #expect(try options.endpoints() == ["http://b:1", "https://a:2"])
+        try expectEqual(options.endpoints(), ["http://b:1", "https://a:2"])
         let usual = try ConnectionOptions.parse([]).endpoints(nil)
         #expect(usual.map { String($0.suffix(4)) } == ["7001", "7002", "7003"])
     }

@@ -26,7 +26,7 @@ import Testing
 
     @Test func onlyTheChangesAreRead() async throws {
         let fixture = try FollowerFixture()
-        expect(try await create("0", base: nil, fixture) > 0)
+        try await expectComparison(create("0", base: nil, fixture), >, 0)
         for (number, writes) in [5, 0, 200, 30].enumerated() {
             fixture.cluster.write(writes)
             try await expectEqual(create("\(number + 1)", base: "\(number)", fixture), 0)
@@ -38,7 +38,7 @@ import Testing
         _ = try await create("base", base: nil, fixture)
         fixture.cluster.write(40)
         fixture.cluster.state.withLock { $0.safePoint = $0.now }
-        expect(try await create("next", base: "base", fixture) > 0)
+        try await expectComparison(create("next", base: "base", fixture), >, 0)
     }
 
     @Test func writesThatTheClusterHasLostAreRemoved() async throws {
@@ -48,6 +48,6 @@ import Testing
         _ = try await create("base", base: nil, fixture)
         fixture.cluster.state.withLock { $0 = image }
         fixture.cluster.advance(seconds: 60)
-        expect(try await create("next", base: "base", fixture) > 0)
+        try await expectComparison(create("next", base: "base", fixture), >, 0)
     }
 }

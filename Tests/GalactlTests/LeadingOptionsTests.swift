@@ -25,15 +25,18 @@ import Testing
         #expect(moved == ["kv", "get", "a", "--timeout", "5", "--output", "json", "--timeout", "7"])
         let command = try Galactl.parseAsRoot(moved)
         let get = try #require(command as? KeyValueGet)
-        #expect(get.connection.timeout == 7 && get.connection.output == .json)
+        #expect(get.connection.timeout == 7)
+        #expect(get.connection.output == .json)
     }
 
     @Test func everySharedOptionMayPrecedeTheSubcommand() throws {
         let line = ["--endpoint", "http://a:1", "--token=t", "--output", "json", "--timeout", "5", "status"]
         let command = try Galactl.parseAsRoot(LeadingOptions.moved(line))
         let status = try #require(command as? Status)
-        #expect(status.connection.endpoint == "http://a:1" && status.connection.token == "t")
-        #expect(status.connection.output == .json && status.connection.timeout == 5)
+        #expect(status.connection.endpoint == "http://a:1")
+        #expect(status.connection.token == "t")
+        #expect(status.connection.output == .json)
+        #expect(status.connection.timeout == 5)
     }
 
     @Test(arguments: [

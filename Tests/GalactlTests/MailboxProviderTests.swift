@@ -33,7 +33,8 @@ import Testing
 
     @Test func microsoftsLimitsAreDividedAmongTheNodes() {
         let shares = [1, 3, 5].compactMap { MailboxProvider.microsoft.limits(nodes: $0) }
-        #expect(shares.map(\.perMinute) == [30, 10, 6] && shares.map(\.connections) == [3, 1, 1])
+        #expect(shares.map(\.perMinute) == [30, 10, 6])
+        #expect(shares.map(\.connections) == [3, 1, 1])
     }
 
     @Test func googlesSevenDaysAreNamedForARefreshToken() {

@@ -34,8 +34,9 @@ import Testing
         let named = Array(#"{"id": "mine", "reads": ["a"]}"#.utf8)
         try expectEqual(KeyValueTransaction.identified(named), named)
         let body = try KeyValueTransaction.identified(Array(#" {"reads": ["a"]}"#.utf8))
-        #expect(
-            (try JSONSerialization.jsonObject(with: Data(body)) as? [String: Any])?.keys.sorted() == ["id", "reads"]
+        expectEqual(
+            (try JSONSerialization.jsonObject(with: Data(body)) as? [String: Any])?.keys.sorted(),
+            ["id", "reads"]
         )
     }
 
@@ -45,7 +46,8 @@ import Testing
         func warning(clock: UInt64) -> String? {
             BackupTime.warning(about: now - 60_000, clusterTime: now, clock: clock...clock + 5_000)
         }
-        #expect(warning(clock: now + 999) == nil && warning(clock: now - 5_999) == nil)
+        #expect(warning(clock: now + 999) == nil)
+        #expect(warning(clock: now - 5_999) == nil)
         #expect(warning(clock: now + 40_000)?.contains(/40 s behind.*--at 2027-01-15T07:58:10/) == true)
         #expect(warning(clock: now - 8_000)?.contains("3 s ahead") == true)
     }

@@ -49,7 +49,8 @@ import Testing
 
         let text = try PrivateFile.readText("\(root)/d/node.json")
         let written = try JSONDecoder().decode(SettingsFile.self, from: Data(text.utf8))
-        #expect(written["node", "id"] == .number(4) && written["node", "join"] == .flag(true))
+        #expect(written["node", "id"] == .number(4))
+        #expect(written["node", "join"] == .flag(true))
         #expect(written["node", "listen"] == .text("0.0.0.0:7101"))
         #expect(written["cluster", "peers"] == .object(peers.mapValues { .text($0) }))
         #expect(written["gateway", "url"] == template["gateway", "url"])

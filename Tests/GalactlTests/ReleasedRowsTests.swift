@@ -48,7 +48,9 @@ import Testing
         let index = try #require(changed.firstIndex { $0.key == ReconciliationKeys.progress.bytes })
         let old: ReconciliationProgress = try ScannedEntry(changed.remove(at: index)).record()
         let new = try await database.snapshot().record(ReconciliationProgress.self, at: ReconciliationKeys.progress)
-        #expect(new?.record.begin != nil && new?.record.cursor == old.cursor && new?.record.totals == old.totals)
+        #expect(new?.record.begin != nil)
+        #expect(new?.record.cursor == old.cursor)
+        #expect(new?.record.totals == old.totals)
         // The one helper who has taken an order has thereby accepted their engagement.
         try #require(changed.count == 1, "\(changed.map { Verification.text($0.key) })")
         var engagement: Engagement = try ScannedEntry(changed[0]).record()
@@ -71,7 +73,8 @@ import Testing
         try await model.addDecisionAndSecurityEntry()
         for index in catalog.declarations where index.index != nil {
             let found = try await IndexDamage(model).isDetected(in: index)
-            #expect(found?.missing == true && found?.dangling == true, "\(index.name): \(String(describing: found))")
+            #expect(found?.missing == true, "\(index.name): \(String(describing: found))")
+            #expect(found?.dangling == true, "\(index.name): \(String(describing: found))")
         }
     }
 

@@ -123,7 +123,7 @@ import Testing
         other.advance(seconds: 3_600)
         try await fixture.step(fixture.follower(of: other))
         let (drill, own) = (try BackupDrill.parse(fixture.arguments), try fixture.history())
-        expect(try drill.point.choose(in: fixture.destination, prefersNewest: true)?.0.id != own.id)
+        try expectComparison(drill.point.choose(in: fixture.destination, prefersNewest: true)?.0.id, !=, own.id)
         expectEqual(drill.ownHistory(fixture.cluster.status()), own.id)
         try FileManager.default.removeItem(atPath: own.storage.location)
         expectEqual(drill.ownHistory(fixture.cluster.status()), own.id)

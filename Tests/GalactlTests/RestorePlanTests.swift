@@ -55,7 +55,7 @@ import Testing
         fixture.cluster.advance(seconds: 86_400)
         let script = try fixture.restore("--at", clock(fixture))
         #expect(fixture.reaches(last, script) && script.said.contains("Warning: that is 1 d 0 h before --at"))
-        #expect(refusal { try fixture.restore("--at", clock(fixture), answer: false) } == "nothing was changed")
+        expectEqual(refusal { try fixture.restore("--at", clock(fixture), answer: false) }, "nothing was changed")
         expect(try fixture.reaches(last, fixture.restore("--at", clock(fixture), answer: true)))
     }
 
@@ -104,7 +104,7 @@ import Testing
         try fixture.cut(#require(fixture.paths(in: fixture.history().log).last { $0.hasSuffix(".log") }))
 
         #expect(refusal { try fixture.restore() }.hasSuffix("add --allow-earlier, or --at \(intact)"))
-        #expect(refusal { try fixture.restore(answer: false) } == "nothing was changed")
+        expectEqual(refusal { try fixture.restore(answer: false) }, "nothing was changed")
         expect(try fixture.reaches(intact, fixture.restore(answer: true)))
         expect(try fixture.reaches(intact, fixture.restore("--allow-earlier")))
         expect(try !fixture.restore("--at", "\(intact)").isDamaged)

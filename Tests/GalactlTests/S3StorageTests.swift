@@ -16,7 +16,8 @@ import Testing
 
     @Test func aListingHasFilesFoldersAndItsContinuation() {
         let page = S3Listing(Self.listing, prefix: "a/")
-        #expect(page?.names == ["one.log", "full"] && page?.next == "1u/+=")
+        #expect(page?.names == ["one.log", "full"])
+        #expect(page?.next == "1u/+=")
         #expect(S3Storage.escape("a.b~/+=") == "a.b~%2F%2B%3D")
     }
 
@@ -64,7 +65,8 @@ import Testing
         }
         func expect(_ words: [String], _ versioning: S3Storage.Response, _ lifecycle: S3Storage.Response) {
             let warnings = S3Retention(prefix: "gala/", versioning: versioning, lifecycle: lifecycle).warnings
-            #expect(warnings.count == words.count && zip(warnings, words).allSatisfy { $0.contains($1) }, "\(warnings)")
+            #expect(warnings.count == words.count, "\(warnings)")
+            #expect(zip(warnings, words).allSatisfy { $0.contains($1) }, "\(warnings)")
         }
         let (on, off) = (response(200, "<Status>Enabled</Status>"), response(200, "<VersioningConfiguration/>"))
         let old = "<NoncurrentVersionExpiration><NoncurrentDays>7</NoncurrentDays></NoncurrentVersionExpiration>"

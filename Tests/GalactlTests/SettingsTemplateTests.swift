@@ -140,7 +140,7 @@ import Testing
         let file = try JSONDecoder().decode(SharedSettings.self, from: Data(text.utf8))
         let isOutside = path.contains("..")
         expectEqual(isRefused(with: "outside") { try file.apply(to: fixture.second) }, isOutside)
-        expect(fixture.second.exists(path) != isOutside)
+        expectComparison(fixture.second.exists(path), !=, isOutside)
         try expectEqual(fixture.second.settings()[.accounts], .text("/etc/gala/accounts.json"))
     }
 
@@ -175,7 +175,7 @@ import Testing
             expectPresentSettings(in: folder)
             try expectNoForeignKey(in: folder)
             expectEqual(folder.settings["cluster", "id"], .text(cluster.id))
-            expect(cluster.id != "gala")
+            expectComparison(cluster.id, !=, "gala")
             expectEqual(folder.settings["node", "id"], .number(number))
             expectEqual(folder.files["admin.json"]?.decoded(Credentials.self)?.password, number == 1 ? "present" : nil)
             try expectEqual(

@@ -119,9 +119,11 @@ import Testing
             return try? StripeStep.endsRehearsal(isLiveKey: live, ledger)
         }
         #expect(ends("test", live: true) == true)
-        #expect(ends("test", live: false) == false && ends("live", live: true) == false)
+        #expect(ends("test", live: false) == false)
+        #expect(ends("live", live: true) == false)
         #expect(ends("test", fixed: false, money: false, live: true) == false)
-        #expect(ends("live", live: false) == nil && ends("test", fixed: false, live: true) == nil)
+        #expect(ends("live", live: false) == nil)
+        #expect(ends("test", fixed: false, live: true) == nil)
     }
 
     @Test func theSetUpAsksForARestrictedKeyAndNamesWhatGalaCannotPrevent() {
@@ -151,6 +153,7 @@ import Testing
         var file = EnvironmentFile("# Ours\nKEEP='30'\nSECRET=old\n")
         file.set("SECRET", #"a "b" $c \"#)
         #expect(file.text == "# Ours\nKEEP='30'\n" + #"SECRET="a \"b\" \$c \\""# + "\n")
-        #expect(file["SECRET"] == #"a "b" $c \"# && file["KEEP"] == "30")
+        #expect(file["SECRET"] == #"a "b" $c \"#)
+        #expect(file["KEEP"] == "30")
     }
 }

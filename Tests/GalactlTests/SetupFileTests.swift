@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import TestAssertions
 import Testing
 
 @testable import GalactlBackup
@@ -58,17 +59,18 @@ import Testing
         #expect(!installation.exists(StripeAccess.secretsFile) && !installation.exists("/etc/gala/first-start"))
         try move.switchNode(installation)
         for name in ["engine", "log"] {
-            #expect(try installation.text("/archive/data/" + name) == "rehearsal")
+            try expectEqual(installation.text("/archive/data/" + name), "rehearsal")
             #expect(!installation.exists("/var/lib/gala/" + name))
         }
-        #expect(try installation.settings()["cluster", "id"] == .text("live-1"))
+        try expectEqual(installation.settings()["cluster", "id"], .text("live-1"))
     }
 
     @Test(arguments: ["live-1", "another"]) func onlyTheRehearsalIsEverSetAside(cluster: String) throws {
         let machine = try Machine(cluster: cluster)
         machine.commands = []
         let isAccepted = (try? move.switchNode(machine.installation)) != nil
-        #expect(isAccepted == (cluster == "live-1") && machine.commands.isEmpty)
+        #expect(isAccepted == (cluster == "live-1"))
+        #expect(machine.commands.isEmpty)
     }
 
     @Test func anotherNodeFollowsAndKeepsItsIdentity() throws {
@@ -80,8 +82,9 @@ import Testing
         try JSONDecoder().decode(SharedSettings.self, from: file).apply(to: second)
         var expected = try first.settings()
         expected["node", "id"] = .number(2)
-        #expect(try second.settings() == expected && second.exists("/archive/data/log"))
-        #expect(try StripeAccess.saved(in: second)?.secrets == move.stripe.secrets)
+        try expectEqual(second.settings(), expected)
+        #expect(second.exists("/archive/data/log"))
+        try expectEqual(StripeAccess.saved(in: second)?.secrets, move.stripe.secrets)
     }
 
     @Test(arguments: [true, false]) func policiesChangeOnlyBeforeRealMoney(isNewLedger: Bool) throws {
@@ -99,7 +102,7 @@ import Testing
         if !isNew { try first.changeState { $0.https = .caddy } }
         try NewSiteSettings.apply(to: first)
         try SharedSettings(of: first).apply(to: second)
-        #expect(try second.settings()["security", "operatorLogin"]?.argument == (isNew ? "direct" : nil))
+        try expectEqual(second.settings()["security", "operatorLogin"]?.argument, (isNew ? "direct" : nil))
     }
 
     @Test(arguments: ["2.6.2": true, "v2.7.6 h1:x": true, "": true, "v2.8.0 h1:x": false, "v2.11.1": false])
@@ -114,9 +117,9 @@ import Testing
         for url in ["https://a.example", "https://a.example", "https://b.example"] {
             try Caddy(installation: machine.installation).serve(.init(url: url, hasLocalCertificate: false))
         }
-        #expect(
-            try machine.installation.text("/etc/caddy/Caddyfile")
-                == "{\n\timport /etc/caddy/gala.d/*.options\n}\n\nblog.example {\n}\nimport /etc/caddy/gala.d/*.caddy\n"
+        try expectEqual(
+            machine.installation.text("/etc/caddy/Caddyfile"),
+            "{\n\timport /etc/caddy/gala.d/*.options\n}\n\nblog.example {\n}\nimport /etc/caddy/gala.d/*.caddy\n"
         )
         #expect(machine.commands.count { $0 == ["systemctl", "restart", "caddy"] } == 2)
     }
@@ -161,9 +164,9 @@ import Testing
             let trusted = try second.settings()["http", "trustedProxies"]?.argument
             #expect(trusted == (hasTLS ? "10.9.9.9,10.0.0.1,\(third),127.0.0.1" : "10.9.9.9,127.0.0.1"))
             let upstreams = hasTLS ? "* 127.0.0.1:7001 10.0.0.1:7001 \(third):7001" : "127.0.0.1:7001"
-            #expect(try second.text("/etc/caddy/gala.d/site.caddy")?.contains("reverse_proxy \(upstreams) {") == true)
+            try expectEqual(second.text("/etc/caddy/gala.d/site.caddy")?.contains("reverse_proxy \(upstreams) {"), true)
         }
-        #expect(try second.text("/etc/systemd/system/caddy.service.d/gala.conf")?.contains("Restart=always") == true)
+        try expectEqual(second.text("/etc/systemd/system/caddy.service.d/gala.conf")?.contains("Restart=always"), true)
     }
 
     @Test(arguments: [("1", "listed.example"), ("4", "asked.example")])
@@ -200,7 +203,8 @@ import Testing
         machine.fails = { $0.contains("restart") }
         #expect(throws: Failure.self) { try machine.setUpBackups("--backup", "/srv/full") }
         let settings = EnvironmentFile(try machine.installation.text("/etc/gala/backup/settings") ?? "")
-        #expect(settings["BACKUP_DESTINATION"] == "s3://b/p" && settings["AWS_SECRET_ACCESS_KEY"] == "secret")
+        #expect(settings["BACKUP_DESTINATION"] == "s3://b/p")
+        #expect(settings["AWS_SECRET_ACCESS_KEY"] == "secret")
         _ = try BackupCipher.key(inFile: machine.root + #require(settings["BACKUP_KEY_FILE"]))
         #expect(!machine.commands.contains { $0.suffix(2) == ["unfollow", "s3://b/p"] })
     }
@@ -215,7 +219,8 @@ import Testing
         #expect(unfollowed.isEmpty && machine.commands.contains(["systemctl", "restart", "gala-backup-follow@second"]))
         #expect(throws: Failure.self) { try machine.setUpBackups("--second-backup", "/srv/a/") }
         try machine.setUpBackups("--backup", "/srv/b")
-        #expect(unfollowed == ["/srv/a"] && !machine.installation.exists("/etc/gala/backup/settings@second"))
+        #expect(unfollowed == ["/srv/a"])
+        #expect(!machine.installation.exists("/etc/gala/backup/settings@second"))
         try machine.setUpBackups("--second-backup", "/srv/c")
         try machine.setUpBackups("--second-backup", "none")
         #expect(unfollowed == ["/srv/c"])

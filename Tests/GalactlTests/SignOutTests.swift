@@ -1,4 +1,5 @@
 import ArgumentParser
+import TestAssertions
 import Testing
 
 @testable import GalactlBackup
@@ -31,7 +32,7 @@ import Testing
     @Test func aUserIsSignedOutByNameOrID() async throws {
         for (user, look) in [("amelie", "GET /v1/users?username=amelie"), ("7", "GET /v1/users/7")] {
             let done = try await signOut(user)
-            #expect(try done.result.get().username == "amelie")
+            try expectEqual(done.result.get().username, "amelie")
             #expect(done.received == [look, "DELETE /v1/users/7/sessions"])
         }
     }

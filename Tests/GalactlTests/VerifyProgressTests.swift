@@ -1,6 +1,7 @@
 import ArgumentParser
 import AsyncHTTPClient
 import NIOCore
+import TestAssertions
 import Testing
 
 @testable import GalactlBackup
@@ -28,7 +29,9 @@ import Testing
         var seen: [String] = []
         let stream = ProgressStream(timeLimit: nil) { seen.append(String(decoding: $0, as: UTF8.self)) }
         let result = try await stream.read(body(Self.finished, chunkBytes: chunkBytes), since: .now)
-        #expect(result.status == 200 && result.body == Array(Self.report.utf8) && seen == [Self.progress])
+        #expect(result.status == 200)
+        #expect(result.body == Array(Self.report.utf8))
+        #expect(seen == [Self.progress])
     }
 
     @Test func aResponseThatIsCutAnywhereHasNoResult() async {
@@ -65,11 +68,11 @@ import Testing
             return (ProgressStream.mediaType, Self.begun + line + "\n")
         }
         let sound = (type: ProgressStream.mediaType, body: Self.finished)
-        #expect(try await verify([problem(503), (ProgressStream.mediaType, Self.begun), sound]) == [0, 3])
-        #expect(try await verify([problem(410), sound]) == [3, 1])
+        try await expectEqual(verify([problem(503), (ProgressStream.mediaType, Self.begun), sound]), [0, 3])
+        try await expectEqual(verify([problem(410), sound]), [3, 1])
     }
 
     @Test func aNodeOfAnEarlierReleaseSendsOnlyTheReport() async throws {
-        #expect(try await verify([("application/json", Self.report)]) == [0, 1])
+        try await expectEqual(verify([("application/json", Self.report)]), [0, 1])
     }
 }

@@ -78,7 +78,8 @@ private func lease(milliseconds: UInt64 = 10, worker: UInt16 = 3) -> WorkerLease
         #expect(minter.mint(upTo: 10_000, into: &others, at: start + 1) == .waitForNextMillisecond)
         #expect(others.count == 2 * 4_096 - 100)
         #expect(ids.allSatisfy { Home(namedBy: TransferID($0.rawValue)) == home })
-        #expect(ids == ids.sorted() && others == others.sorted())
+        #expect(ids == ids.sorted())
+        #expect(others == others.sorted())
         #expect(Set(ids + others).count == 2 * 4_096)
     }
 
@@ -108,7 +109,8 @@ private func lease(milliseconds: UInt64 = 10, worker: UInt16 = 3) -> WorkerLease
             }
             all += ids
         }
-        #expect(all.count == 4_096 && Set(all).count == 4_096)
+        #expect(all.count == 4_096)
+        #expect(Set(all).count == 4_096)
     }
 
     @Test func anExhaustedHomeDoesNotWaitForAClockThatWasSetBack() {

@@ -148,7 +148,8 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
             let found = source.exchange(id) { $0 / 64 % 8 == caller % 8 }
             chosen.append(try #require(found))
         }
-        #expect(Set(chosen).count == 24 && Set(chosen.map { $0 >> 22 }).count == 1)
+        #expect(Set(chosen).count == 24)
+        #expect(Set(chosen.map { $0 >> 22 }).count == 1)
         #expect(chosen.allSatisfy { $0 % 64 == 7 })
         backend.advance(by: .milliseconds(1))
         let later = try await source.mint(at: [Home(7)])[0]

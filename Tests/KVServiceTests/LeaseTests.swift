@@ -159,7 +159,7 @@ import Testing
         try await world.pass(seconds: 2, &worker)
         shop = try await world.shop
         try await expectEqual(shop.contents, "")
-        expect(try await shop.take("job", shop.grant()) > token)
+        try await expectComparison(shop.take("job", shop.grant()), >, token)
         try await expectEqual(world.breaches, [])
     }
 

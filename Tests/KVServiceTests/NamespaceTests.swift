@@ -13,7 +13,7 @@ import Testing
         try await world.service.delete("shop")
         try await expectEqual(code { try await world.shop }, .namespaceNotFound)
         try await expectEqual(code { try await watch.next(wait: .zero) }, .namespaceNotFound)
-        expect(try await world.service.create("shop").id > old.namespace.id)
+        try await expectComparison(world.service.create("shop").id, >, old.namespace.id)
         try await expectEqual(world.shop.contents, "")
         try await expectEqual(code { try await world.shop.watch(KeySelection(), after: watch.cursor) }, .cursorExpired)
         try await expectEqual(world.breaches, [])
@@ -92,7 +92,8 @@ import Testing
         let first = try await keys.list(KeySelection(), isReversed: isReversed, limit: 1)
         try await shop.put("b/15")
         let second = try await keys.list(KeySelection(), at: first.at, cursor: first.next, isReversed: isReversed)
-        #expect("\(first.text) \(second.text)" == all && second.next == nil)
+        #expect("\(first.text) \(second.text)" == all)
+        #expect(second.next == nil)
         try await expectEqual(keys.list(KeySelection(prefix: b("c")), isReversed: isReversed).text, "")
         try await expectEqual(code { try await keys.get(b("b")) }, .outsidePrefix)
         try await expectEqual(keys.delete(KeySelection()).reads?.deleted, [3])
@@ -127,7 +128,8 @@ import Testing
         let (world, shop) = try await World.make(quotaBytes: 5_000)
         for _ in 0..<6 { try await shop.put("a", String(repeating: "x", count: 1_000)) }
         let full = try await world.measured()
-        #expect(full.namespace.usage.keys == 1 && full.namespace.usage.liveBytes < 1_100)
+        #expect(full.namespace.usage.keys == 1)
+        #expect(full.namespace.usage.liveBytes < 1_100)
         try await expectEqual(code { try await full.put("b") }, .quotaExceeded)
         world.model.advance(by: .seconds(3_601))
         let later = try await world.measured()
@@ -181,7 +183,9 @@ import Testing
             try await world.service.open("other").put("a")
             withExtendedLifetime(held) {}
         }
-        #expect(shop.load.bytesInFlight == 0 && shop.load.waiters == 0 && shop.load.shedRequests == 2)
+        #expect(shop.load.bytesInFlight == 0)
+        #expect(shop.load.waiters == 0)
+        #expect(shop.load.shedRequests == 2)
     }
 
     @Test func aThrottledNamespaceIsShedBySizeExceptForRenewals() async throws {
@@ -196,7 +200,8 @@ import Testing
         try await expectEqual(code { try await shop.put("a") }, .overloaded)
         world.model.advance(by: .seconds(1))
         try await shop.put("a")
-        #expect(shop.load.shedRequests == 1 && shop.load.delayedRequests == 1)
+        #expect(shop.load.shedRequests == 1)
+        #expect(shop.load.delayedRequests == 1)
     }
 
     // MARK: Verification

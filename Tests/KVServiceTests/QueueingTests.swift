@@ -58,7 +58,8 @@ import Testing
         try await shop.queueing().put("a")
         _ = try await shop.runtime.admit(bytes: 4 << 20)
         _ = try await shop.queueing().watch(KeySelection(), after: nil)
-        #expect(shop.load.shedRequests == 0 && shop.load.delayedRequests >= 2)
+        #expect(shop.load.shedRequests == 0)
+        #expect(shop.load.delayedRequests >= 2)
     }
 
     @Test func scansWaitOnTheirNodeWhileKeysAreRead() async throws {

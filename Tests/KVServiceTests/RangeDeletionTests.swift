@@ -23,7 +23,8 @@ struct RangeDeletionTests {
         case .lateCommit: world.model.failures.unknownWithLateEffect = 1_000
         }
         let failed = try? await deletion.deleteBatch()
-        #expect(failed == nil && deletion.mayHaveDeleted == (failure != .noLeader))
+        #expect(failed == nil)
+        #expect(deletion.mayHaveDeleted == (failure != .noLeader))
         world.model.failures = .none
         for key in ["a/0", "a/99", "a/new"] { try await shop.put(key, "2") }
         world.model.settle()

@@ -34,7 +34,8 @@ struct RevisionTests {
         let before = try await shop.present().revision
         try await shop.prepareHistory()
         let after = try await shop.present().revision
-        #expect(put < before && before < after)
+        #expect(put < before)
+        #expect(before < after)
         // This node has not learned of the level yet.
         world.model.level = 5
         try await expectEqual(World(world.model).shop.present().revision, after)
@@ -135,7 +136,8 @@ struct RevisionTests {
         #expect(trips.count == 1)
         var reserved = 0
         let large = try await shop.previousRecords(of: commits[4...]) { reserved += $0 }
-        #expect(large.map { $0[0]?.value.count } == Array(repeating: 1_000_000, count: 4) && reserved > 4_000_000)
+        #expect(large.map { $0[0]?.value.count } == Array(repeating: 1_000_000, count: 4))
+        #expect(reserved > 4_000_000)
     }
 
     /// The model's clock stands still, so no wait ends by itself.

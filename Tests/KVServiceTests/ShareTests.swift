@@ -27,7 +27,8 @@ import Testing
             early += takeAll(of: pool, for: first)
             late += takeAll(of: pool, for: second)
         }
-        #expect(early.count == 120 && late.count == 120)
+        #expect(early.count == 120)
+        #expect(late.count == 120)
     }
 
     @Test func aReadWaitsForMemoryBeforeItBeginsAndDelaysNoOtherNamespace() async throws {
@@ -44,7 +45,8 @@ import Testing
         try await expectEqual(world.service.open("other").contents, "")
         held.removeAll()
         let text = try await contents
-        #expect(text == "a=1" && pool.held(by: id) == 0)
+        #expect(text == "a=1")
+        #expect(pool.held(by: id) == 0)
     }
 
     @Test func aTransactionReturnsTheMemoryOfItsReadsBeforeItCommits() async throws {
@@ -76,7 +78,8 @@ import Testing
         _ = try await world.service.create("other")
         let (other, connection) = (try await world.service.open("other"), ObjectIdentifier(world))
         try expectEqual([shop, shop, other].map { try $0.shares.admit(connection: connection) }, [true, false, false])
-        #expect(shop.load.connections == 0 && other.load.connections == 1)
+        #expect(shop.load.connections == 0)
+        #expect(other.load.connections == 1)
         shop.shares.release(connection: connection)
         #expect(other.load.connections == 0)
     }

@@ -21,7 +21,7 @@ import Testing
         shortenDisks(of: world, shop.layout)
         var watch = try await shop.watch(KeySelection(), after: nil)
         if isRevoked { try await shop.revokeLease(lease) } else { try await world.pass(seconds: 1.5, &worker) }
-        expect(try await watch.next(wait: .zero).texts.count >= 7)
+        try await expectComparison(watch.next(wait: .zero).texts.count, >=, 7)
         try await expectEqual(shop.contents, "")
         try await expectNil(shop.lockState(b("job")))
         try await expectEqual(shop.leases(after: nil, limit: 9).leases, [])

@@ -22,11 +22,13 @@ import Testing
         world.model.failures = .none
         try await shop.put("a", "new")
         let again = try await send()
-        #expect(again.reads?.entries.map { $0?.text } == ["old"] && again.reads?.deleted == [1])
+        #expect(again.reads?.entries.map { $0?.text } == ["old"])
+        #expect(again.reads?.deleted == [1])
         #expect(again.reads?.ranges.first?.items.count == 1)
         world.model.forget(before: try await world.now)
         let late = try await send()
-        #expect(late.timestamp == again.timestamp && late.reads == nil)
+        #expect(late.timestamp == again.timestamp)
+        #expect(late.reads == nil)
         try await expectEqual(shop.contents, "a=new n=#1")
     }
 
@@ -167,7 +169,7 @@ import Testing
             #expect((world.model.commits == commits) == isPreview)
         }
         try await expectEqual(shop.contents, "changed=1 deleted=1 leased=1 n=#5 same=1")
-        expect(try #require(await shop.keys.get(b("changed"))).version > last)
+        try expectComparison(#require(await shop.keys.get(b("changed"))).version, >, last)
         world.model.forget(before: last)
         await #expect(throws: TransactionError.snapshotTooOld) {
             try await shop.revert(KeySelection(), to: past, cursor: nil, isPreview: false)

@@ -43,7 +43,9 @@ import Testing
         try await world.exactUsage()
         world.model.advance(by: .seconds(49 * 3_600))
         let usage = try await world.exactUsage()
-        #expect(usage.keys == 0 && usage.bytes < 100 && usage.outcomeBytes == 0)
+        #expect(usage.keys == 0)
+        #expect(usage.bytes < 100)
+        #expect(usage.outcomeBytes == 0)
         try await expectEqual(world.breaches, [])
     }
 
@@ -54,7 +56,7 @@ import Testing
         try await world.exactUsage()
         try await shop.put("k0")
         try await shop.put(count: 200, prefix: "k", month)
-        expect(try await world.rowsReadByMeasuring() < 50)
+        try await expectComparison(world.rowsReadByMeasuring(), <, 50)
         world.model.advance(by: .seconds(49 * 3_600))
         try await expectEqual(world.exactUsage().outcomeBytes, 0)
     }
@@ -64,7 +66,7 @@ import Testing
         try await shop.put(count: 200, prefix: "k")
         try await world.exactUsage()
         try await world.forgetHistory()
-        expect(try await world.rowsReadByMeasuring() < 50)
+        try await expectComparison(world.rowsReadByMeasuring(), <, 50)
         try await shop.put("new")
         try await world.forgetHistory()
         try await expectEqual(world.exactUsage().keys, 201)
@@ -135,7 +137,7 @@ import Testing
         try await expectEqual(code { try await full.keys.delete(absent, if: .exists) }, .checkFailed)
         try await expectEqual(world.exactUsage().bytes, full.namespace.usage.bytes)
         try await full.run(id: "t") { $0.checks = [.init(key: absent, .isAbsent)] }
-        expect(try await world.exactUsage().outcomeBytes > 4_096)
+        try await expectComparison(world.exactUsage().outcomeBytes, >, 4_096)
         try await full.keys.delete(b("a"))
         try await expectEqual(full.contents, "")
     }

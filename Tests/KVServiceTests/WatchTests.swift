@@ -48,7 +48,8 @@ import Testing
             try await shop.run { $0.writes = (0..<100).map { .init(key: b("busy\($0)"), .put([1])) } }
         }
         let beside = try await costOfAPoll()
-        #expect(alone > .zero && beside == alone)
+        #expect(alone > .zero)
+        #expect(beside == alone)
     }
 
     @Test func aCommitThatMayNeverFitIsNotReportedAsOverload() async throws {
@@ -74,7 +75,7 @@ import Testing
             world.model.advance(by: .seconds(1))
             return shop.load.waiters == 0
         }
-        expect(try await idle.value > other)
+        try await expectComparison(idle.value, >, other)
     }
 
     /// They park, take over the polling from each other, and some leave early.

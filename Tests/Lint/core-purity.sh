@@ -55,8 +55,11 @@ refuse 'dictionaries must be iterated in sorted key order' \
 
 refuse 'a timeout is named timeout; patience remains only as a released argument label' '(let|var) patience' Sources
 
-# The pattern finds only simple comparisons on one line.
-refuse 'compare with expectEqual or expectNil, which show the values' \
-    '^ *expect\([^{&|]* == [^()&|]*\)$' Tests
+# The patterns find only simple comparisons on one line.
+refuse 'compare with expectEqual, expectNil or expectComparison, which show the values' \
+    '^ *(expect\(|#expect\((try|await) )[^{&|"]* (==|<=?|>=?) [^()&|]*\)$' Tests
+
+refuse 'check each condition by itself, so that a failure shows its values' \
+    '^ *#?expect\([^{|"()]* == [^{|"()]* && [^|]*\)$' Tests
 
 exit $status

@@ -42,7 +42,8 @@ import Testing
     @Test func aLinkWithEntitiesIsMaskedInTheText() async throws {
         let html = "Content-Type: text/html\n\n&#x2F;rsvps&#x2F;" + String(repeating: "a", count: 42)
         let mail = try #require(try await MailParser.shared.parse(Array(html.utf8))).mail
-        #expect(mail.text == "/rsvps/" + String(repeating: "x", count: 42) && mail.reply.text == mail.text)
+        #expect(mail.text == "/rsvps/" + String(repeating: "x", count: 42))
+        #expect(mail.reply.text == mail.text)
     }
 
     @Test func otherLinksStay() {

@@ -12,7 +12,8 @@ import Testing
     ])
     func keepsAllThatTheSenderWrote(history: String) {
         let reply = MarkedReply(history.isEmpty ? Self.transfer : Self.transfer + "\n\n" + history, marker: "MARK")
-        #expect(reply.text == Self.transfer && !reply.isDoubtful)
+        #expect(reply.text == Self.transfer)
+        #expect(!reply.isDoubtful)
     }
 
     @Test func keepsTextBelowTheQuotation() {
@@ -20,7 +21,8 @@ import Testing
             "On Monday, Gala wrote:\n> MARK\n> When?\n\nToday.\n\n> Where?\n\nHere.",
             marker: "MARK"
         )
-        #expect(reply.text == "Today.\n\nHere." && !reply.isDoubtful)
+        #expect(reply.text == "Today.\n\nHere.")
+        #expect(!reply.isDoubtful)
     }
 
     @Test(arguments: [

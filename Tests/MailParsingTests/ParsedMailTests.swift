@@ -55,7 +55,8 @@ import Testing
         #expect(mail.references == ["answer@gala.example.org", "answer@gala.example.org", "first@example.org"])
         #expect(mail.text.hasSuffix("Which gift do you mean?"))
         let group = Self.mail("To: Team: a@example.org, b@example.org;\nDelivered-To: c@example.org\nMessage-ID: bare")
-        #expect(group.recipients == ["a@example.org", "b@example.org", "c@example.org"] && group.messageID == "bare")
+        #expect(group.recipients == ["a@example.org", "b@example.org", "c@example.org"])
+        #expect(group.messageID == "bare")
         #expect(ParsedMail(Array("Subject: Gr".utf8) + [0xFC, 0xDF] + Array("e\n\n".utf8)).subject == "Grüße")
     }
 
@@ -90,14 +91,16 @@ import Testing
         let inner = String(decoding: try Self.fixture("postfix-bounce"), as: UTF8.self)
         let body = "--x\n\nSee this.\n--x\nContent-Type: message/rfc822\n\n\(inner)\n--x--\n"
         let mail = Self.mail("Content-Type: multipart/mixed; boundary=x", body)
-        #expect(mail.text == "See this." && !mail.isReport)
+        #expect(mail.text == "See this.")
+        #expect(!mail.isReport)
         #expect(mail.files == [.init(name: "part-1.eml", mediaType: "message/rfc822", content: Array(inner.utf8))])
     }
 
     @Test func findsACalendarReply() throws {
         let mail = ParsedMail(try Self.fixture("outlook-calendar-reply"))
         #expect(mail.recipients == ["gala+mfrggzdf@example.org"])
-        #expect(mail.calendars.count == 1 && mail.calendars[0].contains("PARTSTAT=ACCEPTED;CN=Jürgen:"))
+        try #require(mail.calendars.count == 1)
+        #expect(mail.calendars[0].contains("PARTSTAT=ACCEPTED;CN=Jürgen:"))
     }
 
     @Test func decodesCharacterSetsAsProgramsMeanThem() {
@@ -191,7 +194,8 @@ import Testing
 
     @Test func attachesAMailOfTooManyParts() {
         let mail = Self.mail("Content-Type: multipart/mixed; boundary=x", String(repeating: "--x\n\n", count: 2_001))
-        #expect(mail.from?.address == "ada@example.org" && mail.files.map(\.name) == ["mail.eml"])
+        #expect(mail.from?.address == "ada@example.org")
+        #expect(mail.files.map(\.name) == ["mail.eml"])
     }
 
     @Test func survivesDeepNesting() {

@@ -76,7 +76,8 @@ struct CertificateMaintenanceTests {
         for _ in 1...2 { _ = try maintenance().retireOldAuthority() }
         for node in nodes {
             try node.verify()
-            #expect(hasAllHosts(node) && TrustRoots(file: node.authority).authorities.count == 1)
+            #expect(hasAllHosts(node))
+            #expect(TrustRoots(file: node.authority).authorities.count == 1)
             expect(try !keys.contains(node.contents().key))
         }
     }

@@ -23,7 +23,7 @@ struct ClientAuthorityTests {
         let authority = try ClientAuthority.create(in: directory.path)
         let first = try bytes(authority.issue(apiKey: 7).certificate)
         try expectEqual(bytes(ClientAuthority.create(in: directory.path).issue(apiKey: 7).certificate), first)
-        expect(try bytes(authority.issue(apiKey: 7, now: Date() + 800 * 86_400).certificate) != first)
+        try expectComparison(bytes(authority.issue(apiKey: 7, now: Date() + 800 * 86_400).certificate), !=, first)
     }
 
     @Test func theNodesAuthorityIsRefusedForClients() throws {

@@ -8,7 +8,8 @@ import Testing
     @Test(arguments: [512 << 20, 1 << 30]) func aSmallNodeStaysSmallOnALargeMachine(memoryBytes: Int) {
         let resources = NodeResources(memoryBytes: memoryBytes, cores: 64, tableDescriptors: 1_000_000)
         #expect(resources.blockCacheBytes == 128 << 20)
-        #expect(resources.compactionThreads == 1 && resources.openTables <= 8_192)
+        #expect(resources.compactionThreads == 1)
+        #expect(resources.openTables <= 8_192)
     }
 
     @Test func aLargeNodeUsesItsMachineWithinTheOpenFileLimit() throws {
@@ -16,7 +17,8 @@ import Testing
         configuration.sizeEngine(for: NodeResources(memoryBytes: 17 << 30, cores: 6, tableDescriptors: 700))
         let options = configuration.engineOptions
         #expect(options.blockCacheBytes == 4_224 << 20)
-        #expect(options.backgroundJobs == 4 && options.openFiles == 700)
+        #expect(options.backgroundJobs == 4)
+        #expect(options.openFiles == 700)
     }
 
     @Test(

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import GalaNode
@@ -20,7 +21,7 @@ struct ScrubberTests {
 
     @Test("A later pass finds damage that the cache hides from readers", arguments: [false, true])
     func laterPass(removesFile: Bool) async throws {
-        #expect(try engine.value(of: [1]) == [2])
+        try expectEqual(engine.value(of: [1]), [2])
         let file = URL(filePath: try #require(engine.tables().last).path)
         let (stream, continuation) = AsyncStream.makeStream(of: Scrubber.Event.self)
         let scrubber = Scrubber(engine, pace: Scrubber.Pace(interval: .zero), counters: counters) { event in
@@ -32,15 +33,15 @@ struct ScrubberTests {
         defer { scrubber.stop() }
 
         var events = stream.makeAsyncIterator()
-        #expect(await events.next() == .completed(damagedTables: 0))
+        await expectEqual(events.next(), .completed(damagedTables: 0))
         guard case .damaged(file.path, _) = await events.next() else {
             Issue.record("the damaged table was not reported")
             return
         }
-        #expect(await events.next() == .completed(damagedTables: 1))
+        await expectEqual(events.next(), .completed(damagedTables: 1))
         #expect(counters.snapshot.damagedTables == 1)
         #expect(counters.snapshot.scrubs >= 2)
-        #expect(try engine.value(of: [1]) == [2])
+        try expectEqual(engine.value(of: [1]), [2])
     }
 
     @Test("Stopping interrupts a pass, which reports nothing")

@@ -30,7 +30,8 @@ import Testing
         history.notePause(from: 8 * second, to: 13 * second)
         #expect(history.report(at: 13 * second).longestRecentPause == .seconds(7))
         let later = history.report(at: 200 * second)
-        #expect(later.pausedTime == .seconds(8) && later.longestPause == .seconds(7))
+        #expect(later.pausedTime == .seconds(8))
+        #expect(later.longestPause == .seconds(7))
         #expect(later.longestRecentPause == .zero)
     }
 
@@ -48,7 +49,8 @@ import Testing
         let counters = NodeCounters()
         counters.count(.steppedDown(Term(1), .laterTerm))
         counters.count(.steppedDown(Term(2), .quorumLost))
-        #expect(counters.snapshot.stalls.lostQuorums == 1 && counters.snapshot.elections == 0)
+        #expect(counters.snapshot.stalls.lostQuorums == 1)
+        #expect(counters.snapshot.elections == 0)
     }
 
     @Test func logFieldsNameNodesAndNotReplicas() {

@@ -61,7 +61,9 @@ import Testing
 
     @Test func oneTokenServesSeveralLogins() async throws {
         let (last, mail, oauth) = try await send(Self.accepting)
-        #expect(last.result == .done && mail.connections == 2 && oauth.connections == 1)
+        #expect(last.result == .done)
+        #expect(mail.connections == 2)
+        #expect(oauth.connections == 1)
         #expect(
             oauth.received.hasSuffix("grant_type=client_credentials&client_id=gala&client_secret=s%26cret&scope=send")
         )
@@ -72,7 +74,8 @@ import Testing
     @Test func anExpiringTokenIsRenewedWithTheLatestRefreshToken() async throws {
         let response = #"{"access_token": "t0ken", "expires_in": 30, "refresh_token": "second"}"#
         let (last, _, oauth) = try await send(Self.accepting, response: response, refreshToken: "first")
-        #expect(last.result == .done && oauth.connections == 2)
+        #expect(last.result == .done)
+        #expect(oauth.connections == 2)
         #expect(oauth.received.contains("refresh_token=first") && oauth.received.contains("refresh_token=second"))
     }
 
@@ -115,7 +118,8 @@ import Testing
 
     @Test func aRefusedCachedTokenIsReplacedOnceAndNeverShown() async throws {
         let (last, mail, oauth) = try await send(Self.refusing, isTraced: true)
-        #expect(mail.connections == 3 && oauth.connections == 2)
+        #expect(mail.connections == 3)
+        #expect(oauth.connections == 2)
         #expect(last.result.reason == MailDeferral.loginPrefix + "535 5.7.3 [hidden] is wrong")
         #expect(last.dialogue.contains("C: [hidden]") && !last.dialogue.joined().contains("t0ken"))
     }
@@ -124,6 +128,7 @@ import Testing
         let response = #"{"error": "invalid_client", "error_description": "s&cret has expired.\r\nTrace ID: 1"}"#
         let (last, mail, oauth) = try await send(Self.accepting, status: 401, response: response)
         #expect(last.result.reason == MailDeferral.tokenPrefix + "HTTP 401, invalid_client, [hidden] has expired.")
-        #expect(mail.connections == 0 && oauth.connections == 1)
+        #expect(mail.connections == 0)
+        #expect(oauth.connections == 1)
     }
 }

@@ -34,7 +34,8 @@ import Testing
         // Simulates the call's timeout.
         await outside.shutDown(gracePeriod: .zero)
         let end = await result
-        #expect(isUnanswered(end) == hasMail && isRefusedForNow(end) != hasMail, "\(end)")
+        #expect(isUnanswered(end) == hasMail, "\(end)")
+        #expect(isRefusedForNow(end) != hasMail, "\(end)")
         await server.stop()
     }
 
@@ -42,7 +43,8 @@ import Testing
         let server = try await ScriptedServer.start(Self.conversation[..<place] + [.close])
         let outside = outside(server.port)
         let end = await outside.send(mail())
-        #expect(isUnanswered(end) == hasMail && isRefusedForNow(end) != hasMail, "\(end)")
+        #expect(isUnanswered(end) == hasMail, "\(end)")
+        #expect(isRefusedForNow(end) != hasMail, "\(end)")
         await outside.shutDown()
         await server.stop()
     }

@@ -106,7 +106,8 @@ import Testing
     func aSuspendedSenderIsAFailureOfTheAccount(reply: String) async throws {
         for stage in [Stage.sender, .recipient, .message] {
             let result = try await send(script(stage, "550 \(reply)")).result
-            #expect(isRefusedForNow(result) && MailDeferral(result.reason ?? "").party == .account, "\(result)")
+            #expect(isRefusedForNow(result), "\(result)")
+            #expect(MailDeferral(result.reason ?? "").party == .account, "\(result)")
         }
     }
 
@@ -145,7 +146,8 @@ import Testing
         let refusal = script(.recipient, "550 relay not permitted").dropLast()
         let stale: [ScriptedServer.Step] = [.expect("RSET\r\n"), .close]
         let seen = try await send(Array(refusal) + stale, count: 2).seen
-        #expect(seen.connections == 2 && !seen.received.contains("RSET"))
+        #expect(seen.connections == 2)
+        #expect(!seen.received.contains("RSET"))
     }
 
     @Test func aRefusedGreetingLetsTheMailWaitAndGivesTheReason() async throws {
@@ -161,7 +163,8 @@ import Testing
     @Test func theGreetingHasAFullHostName() async throws {
         let (result, seen) = try await send(Self.conversation)
         let name = MailClientName.first(of: [MailClientName.machine, "gala.example.org"])
-        #expect(result == .done && name.contains("."))
+        #expect(result == .done)
+        #expect(name.contains("."))
         #expect(seen.received.contains("EHLO \(name)\r\n"))
     }
 

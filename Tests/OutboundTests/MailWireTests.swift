@@ -74,7 +74,8 @@ import Testing
             var received = random.bytes(of: ["250", "-", " ", "\r\n", "5.1.1", "x", "\n"], upTo: 10)
             let before = received
             if let reply = try? MailReply.take(from: &received) {
-                #expect((200..<600).contains(reply.code) && received.count < before.count)
+                #expect((200..<600).contains(reply.code))
+                #expect(received.count < before.count)
             } else {
                 #expect(received == before)
             }

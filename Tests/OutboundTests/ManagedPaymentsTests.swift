@@ -23,7 +23,8 @@ import Testing
             if isSetup { request.mode = .setup(reference: "gift-9", Money(0, "USD").currency) }
             let made = try await server.gateway.createSession(request, attempt: 1, timeout: SandboxServer.timeout).get()
             let all = try await server.journal.read { book, now in book.allSessions(at: now).map(\.id) }
-            #expect(made.status == .open && all == [made.id])
+            #expect(made.status == .open)
+            #expect(all == [made.id])
         }
     }
 

@@ -27,7 +27,8 @@ import Testing
 
     @Test func aProviderIsReachedThroughATunnel() async throws {
         let (result, proxy) = try await post("http://provider.invalid/texts")
-        #expect(result == .done && proxy.received.hasPrefix("CONNECT provider.invalid:80 "))
+        #expect(result == .done)
+        #expect(proxy.received.hasPrefix("CONNECT provider.invalid:80 "))
     }
 
     @Test func theGatewayIsReachedThroughATunnel() async throws {
@@ -52,11 +53,13 @@ import Testing
     @Test func loopbackIsReachedDirectlyAndOnlyByTheOperator() async throws {
         let server = try await ScriptedServer.start(Self.response)
         let direct = try await post("http://127.0.0.1:\(server.port)/")
-        #expect(direct.result == .done && direct.proxy.connections == 0)
+        #expect(direct.result == .done)
+        #expect(direct.proxy.connections == 0)
         let (result, proxy) = try await post("https://localhost:\(server.port)/", by: .user)
         await server.stop()
         #expect(result == .refusedForGood(reason: result.reason ?? ""))
-        #expect(proxy.connections == 0 && server.seen.connections == 1)
+        #expect(proxy.connections == 0)
+        #expect(server.seen.connections == 1)
     }
 
     @Test func aNameIsCheckedWithoutConnecting() async throws {
@@ -64,7 +67,8 @@ import Testing
         let url = try PostURL("http://localhost:\(server.port)/", allowsPrivateAddresses: true)
         let (time, publicOnly) = (CallDeadline(ShutdownSignal()), SocketRule(.publicOnly))
         #expect(SocketRule(.loopbackOnly).resolve(url, time)?.description == "127.0.0.1")
-        #expect(publicOnly.resolve(url, time) == nil && publicOnly.refused?.isLoopback == true)
+        #expect(publicOnly.resolve(url, time) == nil)
+        #expect(publicOnly.refused?.isLoopback == true)
         await server.stop()
         #expect(server.seen.connections == 0)
     }

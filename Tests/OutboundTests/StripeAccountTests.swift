@@ -21,10 +21,12 @@ import Testing
             for permission in GatewayPermission.allCases {
                 try await server.post("/dashboard/permissions", "denied=\(permission.rawValue)")
                 let probe = try await server.gateway.probe(timeout: Self.timeout).get()
-                #expect(probe.missing == [permission] && probe.problems.count == 1)
+                #expect(probe.missing == [permission])
+                #expect(probe.problems.count == 1)
             }
             let sessions = try await server.journal.read { book, now in book.allSessions(at: now) }
-            #expect(Set(sessions.map(\.status)) == [.expired] && sessions.allSatisfy { $0.parameters.metadata.isEmpty })
+            #expect(Set(sessions.map(\.status)) == [.expired])
+            #expect(sessions.allSatisfy { $0.parameters.metadata.isEmpty })
         }
     }
 
@@ -32,7 +34,8 @@ import Testing
         try await SandboxServer.run(key: "rk_live_a") { server in
             try await server.post("/dashboard/permissions", "denied=new-sessions")
             let probe = try await server.gateway.probe(timeout: Self.timeout).get()
-            #expect(probe.missing == [] && probe.problems.count == 1)
+            #expect(probe.missing == [])
+            #expect(probe.problems.count == 1)
             #expect(probe.problems.first?.contains("may not open a checkout page: HTTP 403") == true)
         }
     }
@@ -44,7 +47,8 @@ import Testing
             let id = try await server.gateway.createSession(request, attempt: 1, timeout: Self.timeout).get().id
             try await server.post("/checkout/\(id)", "number=4242424242424242&method=\(method)")
             let intent = try await server.gateway.fetchSession(id, timeout: Self.timeout).get().intent
-            #expect(intent?.status == .succeeded && intent?.method?.name == (method == "card" ? nil : method))
+            #expect(intent?.status == .succeeded)
+            #expect(intent?.method?.name == (method == "card" ? nil : method))
         }
     }
 
@@ -72,7 +76,8 @@ import Testing
                 let made = try await server.gateway.createSession(request, attempt: attempt, timeout: Self.timeout)
                     .get()
                 let stored = try await server.journal.read { book, now in book.session(made.id, at: now)?.parameters }
-                #expect((made.methodsRefusal != nil) == isRefused && stored?.statementSuffix == "A WELL")
+                #expect((made.methodsRefusal != nil) == isRefused)
+                #expect(stored?.statementSuffix == "A WELL")
                 return stored?.methods
             }
             try await expectEqual(offered("EUR"), ["card", "paypal", "ideal"])
@@ -144,11 +149,14 @@ import Testing
                 "url_invalid"
             )
             let made = try await gateway.createWebhookEndpoint(url: "https://a.example/", timeout: timeout).get()
-            #expect(made.secret?.hasPrefix("whsec_") == true && made.events == StripeWebhookEndpoint.events)
+            #expect(made.secret?.hasPrefix("whsec_") == true)
+            #expect(made.events == StripeWebhookEndpoint.events)
             _ = try await server.journal.perform(.updateEndpoint(made.id, url: nil, events: ["*"], isEnabled: false))
             let moved = try await gateway.updateWebhookEndpoint(made.id, url: "https://b.example/", timeout: timeout)
                 .get()
-            #expect(moved.isEnabled && moved.events == made.events && moved.secret == nil)
+            #expect(moved.isEnabled)
+            #expect(moved.events == made.events)
+            #expect(moved.secret == nil)
             try await expectEqual(gateway.webhookEndpoints(timeout: timeout).get().map(\.url), ["https://b.example/"])
             try await gateway.deleteWebhookEndpoint(made.id, timeout: timeout).get()
             expect(try await gateway.webhookEndpoints(timeout: timeout).get().isEmpty)

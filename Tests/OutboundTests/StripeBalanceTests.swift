@@ -33,7 +33,9 @@ import Testing
             let newer = try await gateway.transactions(inPayout: automatic, after: nil, timeout: Self.timeout).get()
             let older = try await gateway.transactions(inPayout: automatic, after: newer.cursor, timeout: Self.timeout)
                 .get()
-            #expect(newer.hasMore && !older.hasMore && older.transactions + newer.transactions == all)
+            #expect(newer.hasMore)
+            #expect(!older.hasMore)
+            #expect(older.transactions + newer.transactions == all)
         }
     }
 
@@ -53,12 +55,14 @@ import Testing
             try await server.post("/dashboard/payout", "currency=usd&amount=100")
 
             let refunds = try await server.gateway.refunds(ofIntent: intent, timeout: Self.timeout).get()
-            #expect(refunds.map(\.refund) == [RefundID(9), nil] && refunds.map(\.ledger) == ["L1", nil])
-            #expect(
-                refunds.map(\.money?.amount) == [1_000, 3_000] && refunds[0].failureCode == "expired_or_canceled_card"
-            )
+            #expect(refunds.map(\.refund) == [RefundID(9), nil])
+            #expect(refunds.map(\.ledger) == ["L1", nil])
+            #expect(refunds.map(\.money?.amount) == [1_000, 3_000])
+            #expect(refunds[0].failureCode == "expired_or_canceled_card")
             let dispute = try await server.gateway.fetchDispute(id, timeout: Self.timeout).get()
-            #expect(dispute.isLost && dispute.movements.map(\.amount) == [-10_000, 3_000] && dispute.ledger == "L1")
+            #expect(dispute.isLost)
+            #expect(dispute.movements.map(\.amount) == [-10_000, 3_000])
+            #expect(dispute.ledger == "L1")
 
             let all = try await server.transactions().all
             let sources: [BalanceTransaction.Source] = [
@@ -80,14 +84,18 @@ import Testing
         try await SandboxServer.run { server in
             try await server.post("/dashboard/convert", "currency=eur&to=usd&rate=1.17")
             let intent = try await server.charge(Money(10_000, "EUR"))
-            #expect(intent.fee == nil && intent.settled?.amount == 11_700 && intent.settled?.fee == 117)
+            #expect(intent.fee == nil)
+            #expect(intent.settled?.amount == 11_700)
+            #expect(intent.settled?.fee == 117)
             try await server.post("/dashboard/dispute", "intent=\(intent.id)")
             try await server.post("/dashboard/convert", "currency=eur&to=usd&rate=1.25")
             let id = try await server.gateway.disputes(ofIntent: intent.id, timeout: Self.timeout).get()[0].id
             try await server.post("/dashboard/close-dispute", "dispute=\(id)&\(outcome)")
             let movements = try await server.gateway.fetchDispute(id, timeout: Self.timeout).get().movements
-            #expect(movements.map(\.amount) == [-10_000, returned] && movements.map(\.fee) == [0, 0])
-            #expect(movements[0].settled?.amount == -11_700 && movements[0].settled?.fee == 1_500)
+            #expect(movements.map(\.amount) == [-10_000, returned])
+            #expect(movements.map(\.fee) == [0, 0])
+            #expect(movements[0].settled?.amount == -11_700)
+            #expect(movements[0].settled?.fee == 1_500)
             try await expectEqual(
                 server.transactions().all.map(\.money),
                 [10_000, -10_000, returned].map { Money($0, "EUR") }

@@ -48,7 +48,9 @@ import Testing
                 Issue.record("no charge")
                 return
             }
-            #expect(made.status == .requiresConfirmation && made.payment == PaymentID(7) && made.money?.amount == 1_000)
+            #expect(made.status == .requiresConfirmation)
+            #expect(made.payment == PaymentID(7))
+            #expect(made.money?.amount == 1_000)
             for attempt in 2...3 as ClosedRange<UInt64> {
                 let response = await gateway.confirm(made.id, returnURL: nil, attempt: attempt, patience: timeout)
                 if attempt == 2 {
@@ -56,7 +58,8 @@ import Testing
                         Issue.record("not paid: \(response)")
                         return
                     }
-                    #expect(paid.status == .succeeded && paid.fee == 10)
+                    #expect(paid.status == .succeeded)
+                    #expect(paid.fee == 10)
                 } else if case .refused = response {
                 } else {
                     Issue.record("confirmed twice: \(response)")
@@ -116,7 +119,8 @@ import Testing
                 Issue.record("a declined card comes to \(response)")
                 return
             }
-            #expect(intent.status == .requiresPaymentMethod && intent.reason == "Your card was declined.")
+            #expect(intent.status == .requiresPaymentMethod)
+            #expect(intent.reason == "Your card was declined.")
             // The call may time out before the sandbox handles it. It is then retried as the same request.
             repeat {
                 let nothing = await gateway.confirm(silent.id, returnURL: nil, attempt: 5, patience: .milliseconds(300))
@@ -173,7 +177,8 @@ import Testing
                 Issue.record("the card was not charged")
                 return
             }
-            #expect(paid.status == .succeeded && paid.keptCard == card)
+            #expect(paid.status == .succeeded)
+            #expect(paid.keptCard == card)
             await expectEqual(gateway.forget(card, patience: timeout), .done(card))
             guard case .refused = await gateway.forget(card, patience: timeout),
                 case .refused = await gateway.create(again, attempt: 5, patience: timeout)
@@ -201,7 +206,7 @@ import Testing
 
     @Test(arguments: [("KWD", 1_251), ("MGA", 1_250)])
     func amountsThatCardsCannotPayAreValidationErrors(code: String, amount: Int64) throws {
-        #expect(StripeAmount.fault(in: Money(amount, try #require(Currency(code))))?.code == "unsupported-amount")
+        expectEqual(StripeAmount.fault(in: Money(amount, try #require(Currency(code))))?.code, "unsupported-amount")
     }
 
     /// A partial refund can be an amount that Stripe cannot represent. Rounding it would disagree with the ledger.
@@ -227,7 +232,7 @@ import Testing
     @Test func currenciesCanBeLimited() async throws {
         let gateway = StripeGateway(url: "http://127.0.0.1:9", apiKey: "a", currencies: [Self.usd])
         #expect(gateway.fault(in: Money(5, Self.usd)) == nil)
-        #expect(gateway.fault(in: Money(5, try #require(Currency("EUR"))))?.code == "unsupported-currency")
+        expectEqual(gateway.fault(in: Money(5, try #require(Currency("EUR"))))?.code, "unsupported-currency")
         await gateway.shutDown()
     }
 }

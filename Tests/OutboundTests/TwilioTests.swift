@@ -51,7 +51,8 @@ import Testing
             case .refusedForNow: "retry"
             case .unanswered: "unknown"
             }
-        #expect(found == expected && result.reason == "HTTP \(status), Twilio error \(code): Why")
+        #expect(found == expected)
+        #expect(result.reason == "HTTP \(status), Twilio error \(code): Why")
     }
 
     @Test func anUnreadableErrorIsRetried() {

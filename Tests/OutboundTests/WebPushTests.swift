@@ -60,8 +60,8 @@ import Testing
         for index in body.indices where !(16..<20).contains(index) {
             var damaged = body
             damaged[index] ^= 0x10
-            #expect((try? WebPushEncryption.decrypt(damaged, with: receiver, secret: secret)) == nil)
-            #expect((try? WebPushEncryption.decrypt(Array(body[..<index]), with: receiver, secret: secret)) == nil)
+            expectNil((try? WebPushEncryption.decrypt(damaged, with: receiver, secret: secret)))
+            expectNil((try? WebPushEncryption.decrypt(Array(body[..<index]), with: receiver, secret: secret)))
         }
     }
 
@@ -70,7 +70,11 @@ import Testing
         let long = String(repeating: piece, count: 5_000)
         let payload = try WebPushCall.payload(Self.content(long), text: long)
         let address = try Self.message(to: "").address
-        expect(try WebPushEncryption.encrypt(payload, for: address.publicKey, secret: address.secret).count <= 4_096)
+        try expectComparison(
+            WebPushEncryption.encrypt(payload, for: address.publicKey, secret: address.secret).count,
+            <=,
+            4_096
+        )
         #expect(String(decoding: payload, as: UTF8.self).hasSuffix(#""url":"/me/inbox/7"}"#))
     }
 

@@ -48,7 +48,8 @@ import Testing
         let printed = try Self.document([.heading("Gifts"), .table(Self.table(rows: rows))]).print()
         try Reader.read(printed.bytes) { reader in
             let pages = try reader.text().split(separator: "\u{C}")
-            #expect(pages.count == printed.pages && printed.pages > 0)
+            #expect(pages.count == printed.pages)
+            #expect(printed.pages > 0)
             for page in pages { #expect(page.contains("Number"), "each page has the table's head") }
             let text = pages.joined()
             for number in 1...rows { #expect(text.contains("Row \(number) of many")) }

@@ -13,7 +13,8 @@ import Testing
     @Test func standaloneUserTextKeepsItsOwnDirection() {
         let name = "أمل"
         let words: DocumentText = "\(name)"
-        #expect(words.text == "أمل" && words.isWritten)
+        #expect(words.text == "أمل")
+        #expect(words.isWritten)
         #expect(DocumentText(written: name) == words)
     }
 
@@ -67,15 +68,18 @@ import Testing
     @Test func aTimestampIsFormattedInLocalTime() {
         let berlin = LocalTime(milliseconds: Self.evening, zone: "Europe/Berlin")
         #expect(berlin.dateWithWeekday(in: .english) == "Saturday 12 June 2027")
-        #expect(berlin.time(in: .english) == "7\u{A0}pm" && berlin.time(in: .german) == "19:00\u{A0}Uhr")
+        #expect(berlin.time(in: .english) == "7\u{A0}pm")
+        #expect(berlin.time(in: .german) == "19:00\u{A0}Uhr")
         #expect(berlin.place == "Berlin")
         // It is Sunday there, and half an hour off.
         let adelaide = LocalTime(milliseconds: Self.evening, zone: "Australia/Adelaide")
         #expect(adelaide.dateWithWeekday(in: .french) == "Dimanche 13 juin 2027")
-        #expect(adelaide.time(in: .english) == "2:30\u{A0}am" && adelaide.time(in: .french) == "2\u{A0}h\u{A0}30")
+        #expect(adelaide.time(in: .english) == "2:30\u{A0}am")
+        #expect(adelaide.time(in: .french) == "2\u{A0}h\u{A0}30")
         // Winter time.
         let winter = LocalTime(milliseconds: Self.evening + 180 * 86_400_000, zone: "Europe/Berlin")
-        #expect(winter.time(in: .spanish) == "18:00" && winter.date(in: .spanish) == "9 de diciembre de 2027")
+        #expect(winter.time(in: .spanish) == "18:00")
+        #expect(winter.date(in: .spanish) == "9 de diciembre de 2027")
     }
 
     @Test func aFixedZoneIsLabelledWithItsOffset() {
@@ -86,7 +90,9 @@ import Testing
     @Test func theDefaultZoneIsUTC() {
         for zone in [nil, "Mars/Olympus"] {
             let time = LocalTime(milliseconds: Self.evening, zone: zone)
-            #expect(time.iso8601 == "2027-06-12T17:00:00Z" && time.zone == nil && time.place == nil)
+            #expect(time.iso8601 == "2027-06-12T17:00:00Z")
+            #expect(time.zone == nil)
+            #expect(time.place == nil)
         }
         #expect(LocalTime(milliseconds: 0, zone: nil).time(in: .english) == "midnight")
     }

@@ -99,7 +99,8 @@ import Testing
     @Test(arguments: names)
     func namesCannotAlterTheFixedText(name: String) throws {
         let printed = try Self.receipt([name, "Plain"], donor: name).document(in: .english).print()
-        #expect(printed.missing.isEmpty && printed.pages == 1)
+        #expect(printed.missing.isEmpty)
+        #expect(printed.pages == 1)
         try Reader.read(printed.bytes) { reader in
             let text = try reader.text()
             for line in [

@@ -83,7 +83,8 @@ import Testing
             [Self.ticket(.valid(try Self.pattern("code")), event: name, holder: name)],
             in: .english
         ).print()
-        #expect(printed.pages == 1 && printed.missing.isEmpty)
+        #expect(printed.pages == 1)
+        #expect(printed.missing.isEmpty)
         try Reader.read(printed.bytes) { reader in
             let found = try reader.code(onPage: 1)
             #expect(found == "code\n")

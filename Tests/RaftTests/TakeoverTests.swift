@@ -34,7 +34,9 @@ import Testing
         let steps = [cores[0].promise(term, to: NodeID(1)), cores[0].takeOver(in: term, as: alone)]
         #expect(steps == [true, true])
         run(&cores)
-        #expect(cores[0].role == .leader && cores[0].term == term.next && cores[0].configuration == alone)
+        #expect(cores[0].role == .leader)
+        #expect(cores[0].term == term.next)
+        #expect(cores[0].configuration == alone)
     }
 
     @Test func replicasThatHavePromisedElectNoLeaderEvenIfTheyAreAQuorum() {

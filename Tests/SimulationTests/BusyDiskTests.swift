@@ -47,7 +47,8 @@ import Testing
         for machine in cluster.world.machines { machine.usualDiskMicroseconds = 1_000_000...2_000_000 }
         let write = try write(key(0), seconds: 25)
         cluster.run { write.result != nil }
-        #expect(write.isCommitted && terms == before)
+        #expect(write.isCommitted)
+        #expect(terms == before)
     }
 
     @Test func fullBuffersEverywhereStopApplyingButCostNoLeadership() throws {
@@ -57,11 +58,14 @@ import Testing
         setBacklogs(WriteBacklog(buffers: .reserved))
         let (patient, hasty) = (try write(key(0), seconds: 20), try write(key(1), seconds: 1))
         cluster.run(seconds: 8)
-        #expect(patient.result == nil && hasty.result == .failure(.unknown))
-        #expect(store.writeStallTicks > 0 && store.appliedPosition(of: StoreLoop.metaPartition) != metaIndex)
+        #expect(patient.result == nil)
+        #expect(hasty.result == .failure(.unknown))
+        #expect(store.writeStallTicks > 0)
+        #expect(store.appliedPosition(of: StoreLoop.metaPartition) != metaIndex)
         setBacklogs(WriteBacklog())
         cluster.run { patient.result != nil }
-        #expect(patient.isCommitted && terms == before)
+        #expect(patient.isCommitted)
+        #expect(terms == before)
     }
 
     @Test func largeCopiesLeaveTheLastBufferToOtherPartitions() throws {
@@ -77,7 +81,8 @@ import Testing
         cluster.run(seconds: 1)
         let gift = try write([KeySpace.domain, 0xFF, 0, 0])
         cluster.run { gift.result != nil }
-        #expect(gift.isCommitted && deletion.result == nil)
+        #expect(gift.isCommitted)
+        #expect(deletion.result == nil)
         setBacklogs(WriteBacklog())
         cluster.run { deletion.result != nil }
         #expect(deletion.isCommitted)
@@ -92,7 +97,8 @@ import Testing
         #expect(leader == old)
         cluster.run { write.result != nil }
         cluster.run(seconds: 3)
-        #expect(write.isCommitted && leader != old)
+        #expect(write.isCommitted)
+        #expect(leader != old)
     }
 
     @Test func onlyTheHeavyWriterWaits() throws {

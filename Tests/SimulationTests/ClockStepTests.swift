@@ -32,6 +32,7 @@ import Testing
         }
         world.finish()
         #expect(world.violation == nil)
-        #expect(confirmed > 0 && world.counts.committed > 0)
+        #expect(confirmed > 0)
+        #expect(world.counts.committed > 0)
     }
 }

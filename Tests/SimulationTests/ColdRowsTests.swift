@@ -64,7 +64,7 @@ import Testing
         }
         #expect(duration < .milliseconds(50))
         evict()
-        expect(try offTheLoop { try cluster.put(2, at: keys) } < .milliseconds(50))
+        try expectComparison(offTheLoop { try cluster.put(2, at: keys) }, <, .milliseconds(50))
     }
 
     @Test func scansAndFeedsLeaveTheLoop() throws {

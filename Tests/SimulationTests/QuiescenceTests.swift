@@ -85,7 +85,8 @@ import Testing
             return (loop.ticks - ticks, loop.tickTimer.number - timers)
         }
         let (usual, idle) = (try count(quiesceTicks: nil), try count(quiesceTicks: 200))
-        #expect(usual.timers == usual.ticks && idle.timers < idle.ticks / 2)
+        #expect(usual.timers == usual.ticks)
+        #expect(idle.timers < idle.ticks / 2)
         // Each simulated timer is a little late or early.
         #expect(abs(idle.ticks - usual.ticks) <= usual.ticks / 10)
     }

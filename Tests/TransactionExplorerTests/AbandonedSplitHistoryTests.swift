@@ -29,7 +29,8 @@ import Testing
         )
         #expect(script.outcome(of: "R") == nil)
         script.finish()
-        #expect(script.seen("b", by: "R") == "W" && script.seen("x", by: "R") == "W")
+        #expect(script.seen("b", by: "R") == "W")
+        #expect(script.seen("x", by: "R") == "W")
         #expect(script.seen("n", by: "R") == "V")
     }
 }

@@ -11,20 +11,24 @@ struct ExplorationTests {
     func worlds(name: String) throws {
         let report = try #require(TransactionExplorer.explore(name, limit: Self.budget))
         #expect(report.violation == nil, "\(report.path.joined(separator: "\n"))")
-        #expect(report.states > 10 && report.ends > 0)
+        #expect(report.states > 10)
+        #expect(report.ends > 0)
     }
 
     @Test("An exploration always visits the same number of states")
     func isDeterministic() throws {
         let first = try #require(TransactionExplorer.explore("write-skew", limit: Self.budget))
         let second = try #require(TransactionExplorer.explore("write-skew", limit: Self.budget))
-        #expect(first.states == second.states && first.transitions == second.transitions && first.depth == second.depth)
+        #expect(first.states == second.states)
+        #expect(first.transitions == second.transitions)
+        #expect(first.depth == second.depth)
     }
 
     @Test("The state limit is enforced and reported")
     func limit() throws {
         let report = try #require(TransactionExplorer.explore("two-writers", limit: 100))
-        #expect(report.states == 100 && !report.isComplete)
+        #expect(report.states == 100)
+        #expect(!report.isComplete)
     }
 
     @Test("An unlisted name has no world")
@@ -55,8 +59,11 @@ struct ExplorationTests {
     @Test("Every state is visited once, whichever path reaches it")
     func everyState() {
         let exploration = Exploration(of: Counters(), limit: .max)
-        #expect(exploration.states == 16 && exploration.transitions == 24 && exploration.ends == 1)
-        #expect(exploration.isComplete && exploration.violation == nil)
+        #expect(exploration.states == 16)
+        #expect(exploration.transitions == 24)
+        #expect(exploration.ends == 1)
+        #expect(exploration.isComplete)
+        #expect(exploration.violation == nil)
     }
 
     @Test("A violation is reported with a path to it")

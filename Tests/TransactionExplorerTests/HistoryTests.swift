@@ -38,7 +38,8 @@ struct HistoryTests {
             """
         )
         #expect(script.seen("a", by: "S") == "V")
-        #expect(script.seen("a", by: "T") == "V" && script.seen("b", by: "T") == nil)
+        #expect(script.seen("a", by: "T") == "V")
+        #expect(script.seen("b", by: "T") == nil)
         script.finish()
     }
 
@@ -114,7 +115,8 @@ struct HistoryTests {
             P1 applies V one round at P1 once more
             """
         )
-        #expect(script.seen("a", by: "R") == nil && script.stored("a") == nil)
+        #expect(script.seen("a", by: "R") == nil)
+        #expect(script.stored("a") == nil)
         script.finish()
         let commit = try #require(script.commit(of: "V"))
         #expect(commit > script.start(of: "R") ?? .max)
@@ -158,7 +160,9 @@ struct HistoryTests {
         )
         script.finish()
         let (first, second) = (try #require(script.commit(of: "V")), try #require(script.commit(of: "W")))
-        #expect(first < second && script.stored("a") == "V" && script.stored("x", at: first) == "V")
+        #expect(first < second)
+        #expect(script.stored("a") == "V")
+        #expect(script.stored("x", at: first) == "V")
     }
 
     @Test("A duplicate of a committed request gets its outcome, however the partition has changed")
@@ -176,7 +180,8 @@ struct HistoryTests {
             """
         )
         script.finish()
-        #expect(script.commit(of: "V") != nil && script.trial(of: "V") == 1)
+        #expect(script.commit(of: "V") != nil)
+        #expect(script.trial(of: "V") == 1)
         #expect(script.stored("c") == "2")
     }
 
@@ -200,7 +205,8 @@ struct HistoryTests {
         )
         #expect(script.stored("c") == nil)
         script.finish()
-        #expect(script.commit(of: "V") != nil && script.stored("c") == "1")
+        #expect(script.commit(of: "V") != nil)
+        #expect(script.stored("c") == "1")
     }
 
     @Test("A key read under a lock does not change, however many writers wait")
@@ -225,7 +231,8 @@ struct HistoryTests {
         )
         let commit = try #require(script.commit(of: "V"))
         script.finish()
-        #expect(commit < script.commit(of: "W") ?? .zero && commit < script.commit(of: "X") ?? .zero)
+        #expect(commit < script.commit(of: "W") ?? .zero)
+        #expect(commit < script.commit(of: "X") ?? .zero)
         #expect(script.stored("a", at: commit) == "V")
     }
 
@@ -268,7 +275,9 @@ struct HistoryTests {
         #expect(script.stored("c") == "5")
         script.finish()
         let (bounded, unbounded) = (try #require(script.commit(of: "V")), try #require(script.commit(of: "W")))
-        #expect(bounded < unbounded && script.stored("c", at: bounded) == "0" && script.stored("c") == "-1")
+        #expect(bounded < unbounded)
+        #expect(script.stored("c", at: bounded) == "0")
+        #expect(script.stored("c") == "-1")
     }
 
     @Test("A pending withdrawal alone causes no sold-out rejection")
@@ -284,7 +293,8 @@ struct HistoryTests {
         )
         #expect(script.outcome(of: "W") == nil)
         script.finish()
-        #expect(script.commit(of: "W") != nil && script.stored("c") == "0")
+        #expect(script.commit(of: "W") != nil)
+        #expect(script.stored("c") == "0")
     }
 
     @Test("An acknowledged deposit can be withdrawn, whatever the state of its participants")
@@ -304,7 +314,8 @@ struct HistoryTests {
         )
         #expect(script.commit(of: "V") != nil)
         script.finish()
-        #expect(script.commit(of: "W") != nil && script.stored("x") == "0")
+        #expect(script.commit(of: "W") != nil)
+        #expect(script.stored("x") == "0")
     }
 
     @Test("An older transaction waiting at its primary is not aborted by waiters elsewhere before it expires")
@@ -362,7 +373,9 @@ struct HistoryTests {
         #expect(script.isPossible("time for W one round at P1"), "it takes a newer timestamp")
         script.finish()
         let (putIn, takenOut) = (try #require(script.commit(of: "V")), try #require(script.commit(of: "W")))
-        #expect(putIn < takenOut && script.stored("c", at: putIn) == "5" && script.stored("c") == "0")
+        #expect(putIn < takenOut)
+        #expect(script.stored("c", at: putIn) == "5")
+        #expect(script.stored("c") == "0")
     }
 
     @Test("A read at a timestamp waits at the leader for writers that may commit below it")

@@ -22,7 +22,8 @@ import Testing
             """
         )
         script.finish()
-        #expect(script.seen("a", by: "R") == "V" && script.seen("x", by: "R") == "V")
+        #expect(script.seen("a", by: "R") == "V")
+        #expect(script.seen("x", by: "R") == "V")
     }
 
     @Test func aTimestampFromAnotherTermDoesNotCommit() throws {
@@ -44,7 +45,7 @@ import Testing
         )
         #expect(script.stored("c") == nil)
         script.finish()
-        expect(try #require(script.commit(of: "V")) > script.start(of: "R") ?? .max)
+        try expectComparison(#require(script.commit(of: "V")), >, script.start(of: "R") ?? .max)
     }
 
     @Test func aReaderDoesNotTakeAMissingRecordForARollbackBeforeTheExpiry() throws {
@@ -59,7 +60,8 @@ import Testing
             a moment passes
             """
         )
-        #expect(!script.isPossible("P2 asks about V") && script.outcome(of: "R") == nil)
+        #expect(!script.isPossible("P2 asks about V"))
+        #expect(script.outcome(of: "R") == nil)
         script.finish()
         #expect(script.commit(of: "V") != nil)
     }
@@ -80,7 +82,8 @@ import Testing
         )
         script.finish()
         #expect(script.outcome(of: "V") == .failed(.interrupted))
-        #expect(script.stored("a") == nil && script.stored("x") == nil)
+        #expect(script.stored("a") == nil)
+        #expect(script.stored("x") == nil)
     }
 
     @Test func waitDieCoversThePrimary() throws {
@@ -133,7 +136,9 @@ import Testing
             """
         )
         script.finish()
-        #expect(script.trial(of: "V") == 1 && script.stored("c") == "1" && script.stored("x") == "V")
+        #expect(script.trial(of: "V") == 1)
+        #expect(script.stored("c") == "1")
+        #expect(script.stored("x") == "V")
     }
 
     @Test func aRecordIsSettledOnlyAfterItsResolutionsAreDurable() throws {
@@ -155,7 +160,8 @@ import Testing
         )
         #expect(!script.isPossible("P1 proposes a batch"))
         try script.play("P2 applies a batch")
-        #expect(script.isPossible("P1 proposes a batch") && script.stored("x") == "1")
+        #expect(script.isPossible("P1 proposes a batch"))
+        #expect(script.stored("x") == "1")
         script.finish()
     }
 
@@ -174,6 +180,6 @@ import Testing
         )
         #expect(!script.isPossible("time for W one round at P1"))
         script.finish()
-        expect(try #require(script.commit(of: "V")) < script.commit(of: "W") ?? .zero)
+        try expectComparison(#require(script.commit(of: "V")), <, script.commit(of: "W") ?? .zero)
     }
 }

@@ -31,7 +31,8 @@ import Testing
             S reads at P1
             """
         )
-        #expect(script.outcome(of: "S") == nil && script.isPossible("confirmed: S reads at P1"))
+        #expect(script.outcome(of: "S") == nil)
+        #expect(script.isPossible("confirmed: S reads at P1"))
     }
 
     /// A job worker polls dozens of ranges of one partition at the same timestamp.

@@ -115,7 +115,9 @@ import Testing
     @Test func aRefusalShowsNoMenuAndNoName() async throws {
         try await CharityWorld.run { world in
             let page = try await world.browser(world.client.user("berta")).open("/organize/\(world.event)/gifts")
-            #expect(page.status == 403 && !page.text.contains("Roofs") && !page.text.contains("River Homes"))
+            #expect(page.status == 403)
+            #expect(!page.text.contains("Roofs"))
+            #expect(!page.text.contains("River Homes"))
         }
     }
 
@@ -140,7 +142,8 @@ import Testing
     @Test func theHeaderNamesOnlyATeamThatTheUserHasJoined() async throws {
         try await CharityWorld.run { world in
             let link = try await world.browser(world.owner).open("/me").menu("Main").first
-            #expect(link?.text == "River Homes" && link?.address == "/dashboards/\(world.organization)")
+            #expect(link?.text == "River Homes")
+            #expect(link?.address == "/dashboards/\(world.organization)")
             let berta = try await world.client.user("berta")
             let browser = try await world.browser(berta)
             try await expectEqual(browser.open("/me").entries(of: "Main"), ["Causes", "Events"])
@@ -185,7 +188,8 @@ import Testing
             let start = try await browser.open("/?lang=fr")
             #expect(start.menu("Plus").map(\.address) == ["/", "/support", "/organize"])
             let support = try await browser.open("/support")
-            #expect(support.address == "/support/ask" && support.text.contains("Contacter l’assistance"))
+            #expect(support.address == "/support/ask")
+            #expect(support.text.contains("Contacter l’assistance"))
             expect(try await browser.open("/helpers").text.contains("Utiliser ma position"))
         }
     }

@@ -54,7 +54,7 @@ import Testing
             #expect(first?.utf8.count == 16)
             #expect(first != second)
             for bad in ["with space", "a\"b", String(repeating: "a", count: 129), ""] {
-                expect(try await client.send(.get, "/livez", [.requestID: bad]).headers[.requestID] != bad)
+                try await expectComparison(client.send(.get, "/livez", [.requestID: bad]).headers[.requestID], !=, bad)
             }
         }
     }

@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -40,12 +41,12 @@ import Testing
             // A program that retries with one invalid key counts once.
             for _ in 0..<200 { #expect(try await client.send(.get, Self.shop, invented(0).headers).status == 401) }
             for number in 1..<120 {
-                #expect(try await client.send(.get, Self.shop, invented(number).headers).status == 401)
+                try await expectEqual(client.send(.get, Self.shop, invented(number).headers).status, 401)
             }
             let reads = server.backend.reads
-            #expect(try await client.send(.get, Self.shop, invented(120).headers).status == 429)
+            try await expectEqual(client.send(.get, Self.shop, invented(120).headers).status, 429)
             #expect(server.backend.reads == reads)
-            #expect(try await client.send(.get, Self.shop, key.headers).status == 200)
+            try await expectEqual(client.send(.get, Self.shop, key.headers).status, 200)
         }
     }
 
@@ -55,8 +56,9 @@ import Testing
         try await withShop { server, client, key async throws in
             let (reads, commits) = (server.backend.reads, server.backend.commits)
             #expect(server.knownCaller(key)?.key?.scopes == [.read])
-            #expect(try await client.send(.get, "/v1/cluster", key.headers).status == 403)
-            #expect(server.backend.reads == reads && server.backend.commits == commits)
+            try await expectEqual(client.send(.get, "/v1/cluster", key.headers).status, 403)
+            #expect(server.backend.reads == reads)
+            #expect(server.backend.commits == commits)
         }
     }
 
@@ -71,13 +73,13 @@ import Testing
             if readsLog { try await server.readRevocations() } else { server.advance(seconds: 2) }
             #expect(server.knownCaller(key) == nil)
             #expect(await server.authentication.isRevoked(caller))
-            #expect(try await client.send(.get, Self.shop, key.headers).status == 401)
+            try await expectEqual(client.send(.get, Self.shop, key.headers).status, 401)
         }
     }
 
     @Test func aRevocationOutlastsItsLogEntry() async throws {
         try await withShop { server, client, key async throws in
-            #expect(try await client.send(.delete, "/v1/api-keys/\(key.id)").status == 204)
+            try await expectEqual(client.send(.delete, "/v1/api-keys/\(key.id)").status, 204)
             #expect(server.knownCaller(key) == nil)
             server.advance(seconds: 2_000)
             try await server.readRevocations()
@@ -85,7 +87,7 @@ import Testing
             server.advance(seconds: 2_000)
             try await server.readRevocations()
             #expect(server.knownCaller(key) == nil)
-            #expect(try await client.send(.get, Self.shop, key.headers).status == 401)
+            try await expectEqual(client.send(.get, Self.shop, key.headers).status, 401)
         }
     }
 
@@ -93,17 +95,17 @@ import Testing
         try await withShop { server, client, key async throws in
             func lastUse(after seconds: Int64) async throws -> Instant? {
                 server.advance(seconds: seconds)
-                try #require(try await client.send(.get, Self.shop, key.headers).status == 200)
+                try await requireComparison(client.send(.get, Self.shop, key.headers).status, ==, 200)
                 try await server.users.keyUsage.flush()
                 return try await server.platform.apiKeys.key(certified: #require(APIKeyID(key.id)))?.lastUsedAt
             }
             server.backend.level = 5
-            #expect(try await lastUse(after: 0) == nil)
+            try await expectNil(lastUse(after: 0))
             server.backend.level = .newest
             let first = try #require(try await lastUse(after: 300))
-            #expect(try await client.send(.get, "/v1/api-keys/\(key.id)").json["lastUsedAt"].string == "\(first)")
-            #expect(try await lastUse(after: 3_000) == first)
-            #expect(try await lastUse(after: 601) ?? first > first)
+            try await expectEqual(client.send(.get, "/v1/api-keys/\(key.id)").json["lastUsedAt"].string, "\(first)")
+            try await expectEqual(lastUse(after: 3_000), first)
+            try await expectComparison(lastUse(after: 601) ?? first, >, first)
         }
     }
 
@@ -111,24 +113,24 @@ import Testing
         try await withShop { server, client, _ async throws in
             let expiry = Instant(milliseconds: UInt64(server.now + 10) * 1_000)
             let key = try await client.apiKey(in: "shop", [.read], #", "expiresAt": "\#(expiry)""#)
-            #expect(try await client.send(.get, Self.shop, key.headers).status == 200)
+            try await expectEqual(client.send(.get, Self.shop, key.headers).status, 200)
             let caller = try #require(server.knownCaller(key))
             server.advance(seconds: 10)
             try await server.readRevocations()
             #expect(server.knownCaller(key) == nil)
             #expect(await server.authentication.isRevoked(caller))
-            #expect(try await client.send(.get, Self.shop, key.headers).status == 401)
+            try await expectEqual(client.send(.get, Self.shop, key.headers).status, 401)
         }
     }
 
     @Test func theKeysOfADeletedNamespaceDoNotOpenItsSuccessor() async throws {
         try await withShop { server, client, key async throws in
-            #expect(try await client.send(.delete, Self.shop).status == 204)
-            #expect(try await client.send(.get, "/v1/api-keys").json["items"].array == [])
+            try await expectEqual(client.send(.delete, Self.shop).status, 204)
+            try await expectEqual(client.send(.get, "/v1/api-keys").json["items"].array, [])
             try await client.createNamespace("shop")
-            #expect(try await client.send(.get, Self.shop, key.headers).status == 403)
+            try await expectEqual(client.send(.get, Self.shop, key.headers).status, 403)
             _ = try await client.apiKey(in: "shop", [.read])
-            #expect(try await server.platform.apiKeys.standing(of: #require(APIKeyID(key.id))) == .revoked)
+            try await expectEqual(server.platform.apiKeys.standing(of: #require(APIKeyID(key.id))), .revoked)
         }
     }
 
@@ -153,19 +155,19 @@ import Testing
         try await CharityWorld.run { world in
             let (client, body) = (world.client, world.keyBody(#"["gifts:read"]"#))
             let staff = try await world.add("carl", as: "member")
-            #expect(try await world.post("/v1/api-keys", body, as: staff).status == 403)
-            #expect(try await client.send(.post, "/v1/api-keys", body: body).status == 403)
-            #expect(try await world.get("/v1/api-keys").status == 403)
+            try await expectEqual(world.post("/v1/api-keys", body, as: staff).status, 403)
+            try await expectEqual(client.send(.post, "/v1/api-keys", body: body).status, 403)
+            try await expectEqual(world.get("/v1/api-keys").status, 403)
             let foreign = #"{"name": "A", "namespace": "none", "scopes": ["read"]}"#
-            #expect(try await world.post("/v1/api-keys", foreign).status == 403)
+            try await expectEqual(world.post("/v1/api-keys", foreign).status, 403)
             for invalid in [
                 #"["write"]"#, #"["gifts:read"], "prefix": "a""#, #"["gifts:read"], "namespace": "a""#,
                 #"["gifts:read"], "expiresAt": "2020-01-01T00:00:00Z""#,
             ] {
-                #expect(try await world.post("/v1/api-keys", world.keyBody(invalid)).status == 422, "\(invalid)")
+                try await expectEqual(world.post("/v1/api-keys", world.keyBody(invalid)).status, 422, "\(invalid)")
             }
             world.server.backend.level = 4
-            #expect(try await world.post("/v1/api-keys", body).code == "upgrade-not-finished")
+            try await expectEqual(world.post("/v1/api-keys", body).code, "upgrade-not-finished")
             world.server.backend.level = .newest
         }
     }
@@ -176,7 +178,7 @@ import Testing
         try await CharityWorld.run { world in
             let (client, carl) = (world.client, try await world.add("carl", as: "manager"))
             let key = try await client.apiKey(of: world.organization, [.readGifts], as: carl)
-            #expect(try await client.send(.get, world.uri + "/gifts", key.headers).status == 200)
+            try await expectEqual(client.send(.get, world.uri + "/gifts", key.headers).status, 200)
             #expect(world.server.knownCaller(key) == nil)
             let ended =
                 switch ending {
@@ -192,7 +194,7 @@ import Testing
                     )
                 }
             try #require(ended.status < 300, "\(ended.text)")
-            #expect(try await client.send(.get, world.uri + "/gifts", key.headers).status == status)
+            try await expectEqual(client.send(.get, world.uri + "/gifts", key.headers).status, status)
         }
     }
 
@@ -200,12 +202,12 @@ import Testing
         try await CharityWorld.run { world in
             let (client, carl) = (world.client, try await world.add("carl", as: "manager"))
             let old = try await client.apiKey(of: world.organization, [.readGifts], as: carl)
-            #expect(try await client.send(.delete, world.uri + "/members/\(carl.id)", as: world.owner).status == 204)
+            try await expectEqual(client.send(.delete, world.uri + "/members/\(carl.id)", as: world.owner).status, 204)
             world.server.advance(seconds: 1)
             try await world.put("/members/\(carl.id)", #"{"role": "manager"}"#)
             let new = try await client.apiKey(of: world.organization, [.readGifts], as: carl)
-            #expect(try await client.send(.get, world.uri + "/gifts", old.headers).status == 403)
-            #expect(try await client.send(.get, world.uri + "/gifts", new.headers).status == 200)
+            try await expectEqual(client.send(.get, world.uri + "/gifts", old.headers).status, 403)
+            try await expectEqual(client.send(.get, world.uri + "/gifts", new.headers).status, 200)
         }
     }
 
@@ -218,19 +220,19 @@ import Testing
             let ada = try await client.user("ada")
             let gifts = "/v1/organizations/\(ada.id)/gifts"
             let old = try await client.apiKey(of: ada.id, [.readGifts], as: ada)
-            #expect(try await client.send(.get, gifts, old.headers).status == 200)
+            try await expectEqual(client.send(.get, gifts, old.headers).status, 200)
             if step == "reset" {
                 _ = try await client.post("/v1/password-resets", strings: ["username": "ada"])
                 let token = try await site.token("password-reset", to: "ada@example.org")
                 let reset = ["token": token, "password": ada.password]
-                #expect(try await client.post("/v1/password-resets/complete", strings: reset).status == 204)
+                try await expectEqual(client.post("/v1/password-resets/complete", strings: reset).status, 204)
             } else {
-                #expect(try await client.send(.delete, "/v1/users/\(ada.id)/sessions").status == 204)
+                try await expectEqual(client.send(.delete, "/v1/users/\(ada.id)/sessions").status, 204)
             }
             site.server.advance(seconds: 1)
             let new = try await client.apiKey(of: ada.id, [.readGifts], as: client.again("ada", id: ada.id))
-            #expect(try await client.send(.get, gifts, old.headers).status == (isStrict ? 403 : 200))
-            #expect(try await client.send(.get, gifts, new.headers).status == 200)
+            try await expectEqual(client.send(.get, gifts, old.headers).status, (isStrict ? 403 : 200))
+            try await expectEqual(client.send(.get, gifts, new.headers).status, 200)
         }
     }
 
@@ -241,8 +243,8 @@ import Testing
             let admin = try await world.client.again("carl", id: carl.id)
             let key = try await world.client.apiKey(of: world.organization, APIKeyScope.ofOrganizations, as: admin)
             try await world.put("/members/\(carl.id)", #"{"role": "member"}"#)
-            #expect(try await world.client.send(.get, world.uri + "/gifts", key.headers).status == 403)
-            #expect(try await world.client.send(.get, "/v1/cluster", key.headers).status == 403)
+            try await expectEqual(world.client.send(.get, world.uri + "/gifts", key.headers).status, 403)
+            try await expectEqual(world.client.send(.get, "/v1/cluster", key.headers).status, 403)
         }
     }
 
@@ -263,10 +265,11 @@ import Testing
         try await CharityWorld.run { world in
             let key = try await world.client.apiKey(of: world.organization, [.recordGifts], as: world.owner)
             let gift = #"{"eventId": "\#(world.event)", "amount": 1, "date": "2024-05-01", "method": "cash"}"#
-            #expect(
-                try await world.client.send(.post, world.uri + "/offline-gifts", key.headers, body: gift).status == 201
+            try await expectEqual(
+                world.client.send(.post, world.uri + "/offline-gifts", key.headers, body: gift).status,
+                201
             )
-            #expect(try await world.client.send(.delete, "/v1/api-keys/\(key.id)", as: world.owner).status == 204)
+            try await expectEqual(world.client.send(.delete, "/v1/api-keys/\(key.id)", as: world.owner).status, 204)
             let entries = try await world.get(world.uri + "/activity").json["items"].array?.prefix(3) ?? []
             #expect(
                 entries.map { $0["action"].string } == ["api-key-revoked", "offline-gift-recorded", "api-key-created"]
@@ -289,14 +292,14 @@ import Testing
             let key = TestAPIKey(id: "", secret: String(try #require(shown.html.firstMatch(of: #/gala_[\w-]+/#)).0))
             #expect(shown.headers[.cacheControl]?.contains("no-store") == true)
             #expect(try await browser.send(form, typed).text.contains("Another key has this name"))
-            #expect(try await world.client.send(.get, world.uri + "/gifts", key.headers).status == 200)
-            #expect(try await world.server.authentication.caller(key.secret) == nil)
+            try await expectEqual(world.client.send(.get, world.uri + "/gifts", key.headers).status, 200)
+            try await expectNil(world.server.authentication.caller(key.secret))
 
             let list = try await browser.open(path)
             #expect(!list.html.contains(key.secret))
             let action = try #require(list.html.firstMatch(of: #/action="([^"]*/revoke)"/#)).1
             _ = try await browser.send(list.form(String(action)))
-            #expect(try await world.client.send(.get, world.uri + "/gifts", key.headers).status == 401)
+            try await expectEqual(world.client.send(.get, world.uri + "/gifts", key.headers).status, 401)
         }
     }
 
@@ -308,7 +311,7 @@ import Testing
         try await server.test { client async throws in
             try await client.createNamespace("shop")
             let key = try await client.apiKey(in: "shop", [.read])
-            try #require(try await client.send(.get, Self.shop, key.headers).status == 200)
+            try await requireComparison(client.send(.get, Self.shop, key.headers).status, ==, 200)
             try await script(server, client, key)
         }
     }

@@ -18,7 +18,8 @@ import Testing
             let saved = try await browser.send(form, change)
             #expect(saved.text.contains("Your settings are saved"), "\(saved.text)")
             let again = try saved.form("/me/settings")
-            #expect(again.fields["phone"] == "+4930901820" && again.fields["language"] == "de")
+            #expect(again.fields["phone"] == "+4930901820")
+            #expect(again.fields["language"] == "de")
             #expect(again.fields["location"] == "Łódź")
             // A stale form changes nothing.
             let stale = try await browser.send(form, ["name": "Eva"])
@@ -48,7 +49,8 @@ import Testing
             form.fields["events-email"] = nil
             form.fields["events-inbox"] = nil
             let saved = try await browser.send(form).form("/me/settings")
-            #expect(saved.fields["events-email"] == nil && saved.fields["offers-email"] == "on")
+            #expect(saved.fields["events-email"] == nil)
+            #expect(saved.fields["offers-email"] == "on")
         }
     }
 
@@ -61,7 +63,8 @@ import Testing
             _ = try await browser.send(gate, ["username": "ada", "password": "password of ada"])
             let page = try await browser.open("/me/password").form()
             let wrong = try await browser.send(page, ["current": "another one", "new": "a new password"])
-            #expect(wrong.status == 403 && wrong.text.contains("This is not your current password."))
+            #expect(wrong.status == 403)
+            #expect(wrong.text.contains("This is not your current password."))
             let done = try await browser.send(page, ["current": "password of ada", "new": "a new password"])
             #expect(done.text.contains("Your password has been changed"))
             expect(try await browser.open("/me").text.contains("Hello"))

@@ -77,7 +77,8 @@ import Testing
                 "code": try await site.token("password-reset", to: "ada@example.org"), "password": "qwerty123",
             ]
             let refused = try await browser.send(browser.open("/new-password").form(), fields)
-            #expect(refused.status == 422 && refused.text.contains("commonly used password"))
+            #expect(refused.status == 422)
+            #expect(refused.text.contains("commonly used password"))
         }
     }
 
@@ -129,10 +130,12 @@ import Testing
             _ = try await client.send(.put, "/v1/users/\(id)/roles", [.ifMatch: tag], body: #"{"roles": ["admin"]}"#)
             let browser = Browser(client.client)
             let start = try await Self.signIn(browser, "ada")
-            #expect(start.address == "/me/second-factor" && start.text.contains("admins need a second factor"))
+            #expect(start.address == "/me/second-factor")
+            #expect(start.text.contains("admins need a second factor"))
             try await expectEqual(browser.open("/console").status, 403)
             let setup = try await browser.send(start.form(), ["password": "password of ada"])
-            #expect(setup.headers[.cacheControl] == "no-store" && setup.html.contains("<svg xmlns"))
+            #expect(setup.headers[.cacheControl] == "no-store")
+            #expect(setup.html.contains("<svg xmlns"))
             let secret = String(try #require(setup.html.firstMatch(of: #/secret=([A-Z2-7]{32})/#)).1)
             let codes = try await browser.send(setup.form(), ["code": site.code(secret)])
             #expect(codes.text.matches(of: #/[A-Z2-7]{4}(-[A-Z2-7]{4}){5}/#).count == 10)
@@ -140,7 +143,8 @@ import Testing
 
             try await site.advance(seconds: 30)
             let second = try await Self.signIn(browser, "ada")
-            #expect(browser.session == nil && !second.html.contains("password of ada"))
+            #expect(browser.session == nil)
+            #expect(!second.html.contains("password of ada"))
             let form = try second.form("/sign-in/code")
             expect(try await browser.send(form, ["code": "wrong"]).text.contains("This code is wrong"))
             let forged = String(form.fields["ticket"]?.prefix(32) ?? "") + String(repeating: "A", count: 32)

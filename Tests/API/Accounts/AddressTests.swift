@@ -176,7 +176,8 @@ extension TestServer.Client {
             // Another account, even with a tag, shares the limit. It gets its link, without the sender's words.
             _ = try await client.signedUp("trudy", email: "stranger+2@example.org")
             let second = try await site.mails(to: "stranger+2@example.org")
-            #expect(second.map(\.kind) == ["confirm-email"] && !second[0].text.contains("Buy now"))
+            #expect(second.map(\.kind) == ["confirm-email"])
+            #expect(!second[0].text.contains("Buy now"))
 
             let topUp = #"{"amount": 10, "currency": "USD", "source": "tok_ok"}"#
             try await Self.send("/v1/wallet/top-ups", topUp, keys: 0..<1, mallory, client)
@@ -279,7 +280,8 @@ extension TestServer.Client {
             try await expectEqual(client.refresh(ada.refreshToken).status, 401)
             try await expectEqual([client.undo(thiefs), client.undo(owners)], [410, 410])
             let profile = try await client.send(.get, me, as: client.again("ada", id: ada.id)).json
-            #expect(profile["email"].string == "ada@example.org" && profile["emailConfirmed"].isJSONTrue)
+            #expect(profile["email"].string == "ada@example.org")
+            #expect(profile["emailConfirmed"].isJSONTrue)
         }
     }
 
@@ -333,7 +335,7 @@ extension TestServer.Client {
             }
             try await expectEqual(site.mails(to: "ada@example.org", "email-changed").count, 1)
             try await expectEqual(site.mails(to: "stranger@example.org", "email-changed").count, 1)
-            expect(try await site.mails(to: "stranger@example.org", "confirm-email").count <= 5)
+            try await expectComparison(site.mails(to: "stranger@example.org", "confirm-email").count, <=, 5)
         }
     }
 
@@ -386,7 +388,11 @@ extension TestServer.Client {
             #expect(export.text.contains("formerAddresses") && export.text.contains("first@erased.example"))
             #expect(!export.text.contains(undo))
 
-            expect(try await client.send(.delete, me, as: ada, body: #"{"password": "password of ada"}"#).status < 300)
+            try await expectComparison(
+                client.send(.delete, me, as: ada, body: #"{"password": "password of ada"}"#).status,
+                <,
+                300
+            )
             try await site.advance(seconds: 1)
             try await expectEqual(client.undo(undo), 410)
             for item in site.server.backend.contents {

@@ -101,7 +101,8 @@ import Testing
                 "/v1/webhooks/"
                 + (try await site.make(path + "/webhooks", #"{"url": "https://example.org/olga"}"#, as: olga))
             let kinds = try await site.notifications(of: olga)
-            #expect(kinds.count { $0 == "manager-added" } == 1 && kinds.count { $0 == "webhook-added" } == 2)
+            #expect(kinds.count { $0 == "manager-added" } == 1)
+            #expect(kinds.count { $0 == "webhook-added" } == 2)
             expect(try await !site.notifications(of: site.dora).contains("webhook-added"))
             // These requests are already queued when she loses her role.
             for webhook in [hers, own] {
@@ -117,7 +118,8 @@ import Testing
             try await expectEqual(site.notifications(of: olga).count { $0 == "webhook-paused" }, 1)
             #expect(outside.posts.withLockedValue { $0.map(\.url) } == ["https://example.org/olga"])
             let paused = try await client.send(.get, hers, as: olga)
-            #expect(paused.json["status"].string == "disabled" && paused.json["pausedAt"].string != nil)
+            #expect(paused.json["status"].string == "disabled")
+            #expect(paused.json["pausedAt"].string != nil)
             let enabled = try await client.send(
                 .patch,
                 hers,
@@ -125,7 +127,8 @@ import Testing
                 ifMatch: paused.headers[.eTag],
                 body: #"{"status": "active"}"#
             )
-            #expect(enabled.status == 200 && enabled.json["pausedAt"].string == nil)
+            #expect(enabled.status == 200)
+            #expect(enabled.json["pausedAt"].string == nil)
             _ = try await client.send(.post, hers + "/test", as: olga)
             try await site.runJobs()
             #expect(outside.posts.withLockedValue { $0.last?.url } == "https://example.org/dora")

@@ -42,7 +42,8 @@ import Testing
             let visitor = Browser(world.client.client)
             for name in ["river-homes", "St-Marys-Cafe", world.organization] {
                 let page = try await visitor.open("/o/\(name)")
-                #expect(page.address == "/o/st-marys-cafe" && page.text.contains("Roofs"))
+                #expect(page.address == "/o/st-marys-cafe")
+                #expect(page.text.contains("Roofs"))
             }
             expect(try await visitor.open("/o/st-marys-cafe/terms").text.contains("<b>Be kind</b>"))
             try await expectEqual(visitor.open("/o/st-marys-cafe/privacy").status, 404)
@@ -87,14 +88,16 @@ import Testing
             let browser = try await world.browser(treasurer)
             let form = try await browser.open("/organizations/new").form()
             let wrong = try await browser.send(form, ["name": "Choir", "timeZone": "Mars"])
-            #expect(wrong.status == 422 && wrong.html.matches(of: #/aria-invalid="true"/#).count == 1)
+            #expect(wrong.status == 422)
+            #expect(wrong.html.matches(of: #/aria-invalid="true"/#).count == 1)
             let typed = ["name": "Choir", "timeZone": "europe/london", "taxYearMonth": "4", "taxYearDay": "6"]
             let home = try await browser.send(form, typed)
             try await expectEqual(browser.send(form, typed).address, home.address)
             let id = try #require(home.address.split(separator: "/").last)
             try await expectEqual(world.get("/v1/organizations/\(id)/profile").json["taxYearStart"].string, "04-06")
             let fields = try await browser.open("/organize/new").form().fields
-            #expect(fields["organization"] == String(id) && fields["timeZone"] == "Europe/London")
+            #expect(fields["organization"] == String(id))
+            #expect(fields["timeZone"] == "Europe/London")
             for tab in ["profile", "team", "statements", "activity", "notifications"] {
                 try await expectEqual(browser.open("\(home.address)/\(tab)").status, 200, "\(tab)")
                 try await expectEqual(browser.open("/organizations/\(world.organization)/\(tab)").status, 403, "\(tab)")

@@ -7,7 +7,8 @@ import Testing
         let server = try await TestServer()
         try await server.browse { browser async throws in
             let page = try await browser.open("/forgot-password")
-            #expect(page.status == 200 && page.text.contains("Password reset is not available"))
+            #expect(page.status == 200)
+            #expect(page.text.contains("Password reset is not available"))
             #expect(!page.text.contains("Send the link"))
 
             // A form that was opened before the mail server was removed.

@@ -74,7 +74,8 @@ import Testing
             try await expectEqual(client.login("admin", "secret").status, 201)
             for name in ["admin", "eve", "admin"] { try await expectEqual(client.login(name, "wrong").status, 401) }
             let refused = try await client.login("eve", "public")
-            #expect(refused.status == 429 && refused.code == "rate-limited")
+            #expect(refused.status == 429)
+            #expect(refused.code == "rate-limited")
             #expect(refused.headers[.retryAfter] != nil)
         }
     }

@@ -141,15 +141,16 @@ import Testing
             }
             try await world.advance(to: "2025-07-02T06:59:00-04:00")
             let summaries = try await world.notifications("new-gifts", of: world.owner)
-            #expect(
-                summaries.count == 2 && summaries[0].hasPrefix("New gifts: 2")
-                    && summaries[0].hasSuffix("5.00 USD: Roofs")
-            )
+            try #require(summaries.count == 2)
+            #expect(summaries[0].hasPrefix("New gifts: 2"))
+            #expect(summaries[0].hasSuffix("5.00 USD: Roofs"))
             try await expectEqual(world.notifications("new-gifts", of: manager), [])
 
             try await world.advance(to: "2025-07-02T07:00:01-04:00")
             let daily = try await world.notifications("new-gifts", of: manager)
-            #expect(daily.count == 1 && daily[0].hasPrefix("New gifts: 3") && daily[0].hasSuffix("6.00 USD: Roofs"))
+            try #require(daily.count == 1)
+            #expect(daily[0].hasPrefix("New gifts: 3"))
+            #expect(daily[0].hasSuffix("6.00 USD: Roofs"))
 
             try await world.put("/notification-settings", #"{"frequency": "never"}"#)
             try await world.give(400, as: donor)

@@ -20,7 +20,8 @@ import Testing
             let made = try await client.send(.post, "/v1/users", [.authorization: ""], body: body)
             #expect(made.status == 201)
             let id = try #require(made.json["id"].string)
-            #expect(made.headers[.location] == "/v1/users/me" && !id.isEmpty)
+            #expect(made.headers[.location] == "/v1/users/me")
+            #expect(!id.isEmpty)
             #expect(made.json["username"] == .string("Amelie"))
             #expect(made.json["roles"] == .array([.string("donor")]))
             #expect(made.json["password"] == .null)
@@ -58,7 +59,8 @@ import Testing
     func operatorNamesAreReserved(name: String) async throws {
         try await TestServer().test { client async throws in
             let answer = try await client.signUp(name)
-            #expect(answer.status == 409 && answer.code == "username-taken")
+            #expect(answer.status == 409)
+            #expect(answer.code == "username-taken")
             try await expectEqual(client.login("admin", "password of admin").status, 401)
         }
     }
@@ -106,7 +108,8 @@ import Testing
             let before = server.backend.contents
             for _ in 0..<5 {
                 let answer = try await client.send(.post, "/v1/users", headers, body: other)
-                #expect(answer.status == 422 && answer.code == "idempotency-key-reused")
+                #expect(answer.status == 422)
+                #expect(answer.code == "idempotency-key-reused")
                 #expect(!answer.text.contains(try #require(first.json["id"].string)))
             }
             // These guesses share the login's failure limit, which is now exhausted.
@@ -114,7 +117,8 @@ import Testing
             try await expectEqual(client.login("amelie", "password of amelie").status, 429)
             server.advance(seconds: 1)
             let again = try await client.send(.post, "/v1/users", headers, body: body)
-            #expect(again.status == 201 && again.bytes == first.bytes)
+            #expect(again.status == 201)
+            #expect(again.bytes == first.bytes)
             #expect(again.headers[.idempotentReplayed] == "true")
             #expect(server.backend.contents == before)
             try await expectEqual(client.login("amelie", "no pass of amelie").status, 401)
@@ -133,10 +137,11 @@ import Testing
                 var headers: HTTPFields = [.authorization: ""]
                 headers[.idempotencyKey] = key
                 let answer = try await client.send(.post, "/v1/users", headers, body: body)
-                #expect(answer.status == 409 && answer.code == "username-taken")
+                #expect(answer.status == 409)
+                #expect(answer.code == "username-taken")
                 #expect((answer.headers[.idempotentReplayed] == "true") == isReplay)
             }
-            expect(try await client.signUp("berta").status != 201)
+            try await expectComparison(client.signUp("berta").status, !=, 201)
         }
     }
 
@@ -222,7 +227,8 @@ import Testing
             #expect(unknown.headers[.location] == "/v1/users/me")
             let keyed: HTTPFields = [.authorization: "", .idempotencyKey: "k"]
             let lost = try await client.send(.post, "/v1/users", keyed, body: TestServer.Client.signUpBody("berta"))
-            #expect(lost.status == 504 && lost.headers[.location] == "/v1/users/me")
+            #expect(lost.status == 504)
+            #expect(lost.headers[.location] == "/v1/users/me")
         }
     }
 }
@@ -260,7 +266,7 @@ import Testing
     @Test func accessAndRefreshTokensAreNotInterchangeable() async throws {
         try await TestServer().test { client async throws in
             let user = try await client.user("amelie")
-            expect(try await client.refresh(user.accessToken).status != 201)
+            try await expectComparison(client.refresh(user.accessToken).status, !=, 201)
             let headers: HTTPFields = [.authorization: "Bearer \(user.refreshToken)"]
             try await expectEqual(client.send(.get, "/v1/users/me", headers).status, 401)
         }
@@ -286,7 +292,8 @@ import Testing
             let uri = "/v1/users/\(one.id)/sessions"
             for _ in 0..<2 {
                 let answer = try await client.send(.delete, uri)
-                #expect(answer.status == 204 && answer.bytes.isEmpty)
+                #expect(answer.status == 204)
+                #expect(answer.bytes.isEmpty)
                 for session in [one, other] {
                     try await expectEqual(client.send(.get, "/v1/users/me", as: session).status, 401)
                     try await expectEqual(client.refresh(session.refreshToken).status, 401)
@@ -300,7 +307,8 @@ import Testing
             try await expectEqual(client.send(.delete, uri, as: again).code, "forbidden")
             for unknown in ["5", "0", "amelie", "99999999999999999999"] {
                 let answer = try await client.send(.delete, "/v1/users/\(unknown)/sessions")
-                #expect(answer.status == 404 && answer.code == "not-found", "\(unknown)")
+                #expect(answer.status == 404, "\(unknown)")
+                #expect(answer.code == "not-found", "\(unknown)")
             }
         }
     }
@@ -344,8 +352,10 @@ import Testing
             _ = try await client.user("amelie")
             let wrong = try await client.login("amelie", "wrong")
             let nobody = try await client.login("nobody", "wrong")
-            #expect(wrong.status == 401 && nobody.status == 401)
-            #expect(wrong.json["title"] == nobody.json["title"] && wrong.json["detail"] == nobody.json["detail"])
+            #expect(wrong.status == 401)
+            #expect(nobody.status == 401)
+            #expect(wrong.json["title"] == nobody.json["title"])
+            #expect(wrong.json["detail"] == nobody.json["detail"])
             #expect(wrong.headers[.wwwAuthenticate] == nobody.headers[.wwwAuthenticate])
         }
     }
@@ -447,7 +457,8 @@ import Testing
             #expect(answer.status == 200)
             let key = try #require(answer.json["keys"].array?.first)
             #expect(key["kid"].string == server.keys.keys[0].id)
-            #expect(key["kty"] == .string("OKP") && key["crv"] == .string("Ed25519"))
+            #expect(key["kty"] == .string("OKP"))
+            #expect(key["crv"] == .string("Ed25519"))
             let x = try #require(key["x"].string.flatMap { Base64.decodeForAddresses($0) })
             #expect(x == [UInt8](server.keys.keys[0].key.publicKey.rawRepresentation))
             #expect(key["d"] == .null)

@@ -18,16 +18,19 @@ import Testing
         try await server.test { client async throws in
             let path = "/v1/config/effects"
             let first = try await client.send(.get, path)
-            #expect(first.json["value"].string == "run" && first.json["changedAt"].string == nil)
+            #expect(first.json["value"].string == "run")
+            #expect(first.json["changedAt"].string == nil)
             let tag = try #require(first.headers[.eTag])
             let body = #"{"value": "hold", "comment": "A copy"}"#
             try await expectEqual(client.send(.put, path, body: body).status, 428)
             let held = try await client.send(.put, path, [.ifMatch: tag], body: body)
-            #expect(held.status == 200 && held.json["value"].string == "hold")
+            #expect(held.status == 200)
+            #expect(held.json["value"].string == "hold")
             #expect(held.json["comment"].string == "A copy")
             try await expectEqual(client.send(.put, path, [.ifMatch: tag], body: body).status, 412)
             let wrong = try await client.send(.put, path, [.ifMatch: tag], body: #"{"value": "stop"}"#)
-            #expect(wrong.status == 422 && wrong.json["errors"].array?.first?["pointer"].string == "/value")
+            #expect(wrong.status == 422)
+            #expect(wrong.json["errors"].array?.first?["pointer"].string == "/value")
             let all = try await client.send(.get, "/v1/config").json["items"].array
             #expect(all?.first?["value"].string == "hold")
             try await expectEqual(client.send(.get, "/v1/config/nothing").status, 404)
@@ -37,13 +40,16 @@ import Testing
     @Test func changesAreVersionedListedAndRolledBack() async throws {
         try await TestServer().test { client async throws in
             let first = try await client.configure("tickets.holdSeconds", "120")
-            #expect(first.json["value"].int == 120 && first.json["default"].int == 600)
-            #expect(first.json["version"].int == 1 && first.json["changedBy"].string == "1")
+            #expect(first.json["value"].int == 120)
+            #expect(first.json["default"].int == 600)
+            #expect(first.json["version"].int == 1)
+            #expect(first.json["changedBy"].string == "1")
             try await client.configure("effects", #""hold""#)
             try await client.configure("tickets.holdSeconds", "60")
             let body = #"{"version": 1, "comment": "Too short"}"#
             let back = try await client.send(.post, "/v1/config/rollback", [.idempotencyKey: "k"], body: body)
-            #expect(back.json["version"].int == 4 && back.json["changes"].array?.count == 2, "\(back.text)")
+            #expect(back.json["version"].int == 4, "\(back.text)")
+            #expect(back.json["changes"].array?.count == 2, "\(back.text)")
             let again = try await client.send(.post, "/v1/config/rollback", [.idempotencyKey: "k"], body: body)
             #expect(again.text == back.text)
             try await expectEqual(client.send(.get, "/v1/config/effects").json["value"].string, "run")
@@ -101,7 +107,8 @@ import Testing
             try await expectEqual(client.signUp("berta").status, 429)
             try await client.configure("http.userRequestsPerSecond", "1")
             let first = try await client.send(.get, "/v1/wallet", as: user)
-            #expect(first.status == 200 && first.headers[.rateLimitPolicy] == #""user";q=1;w=1"#)
+            #expect(first.status == 200)
+            #expect(first.headers[.rateLimitPolicy] == #""user";q=1;w=1"#)
             try await expectEqual(client.send(.get, "/v1/wallet", as: user).status, 429)
             try await expectEqual(client.send(.get, "/v1/config", as: user).status, 429)
             try await expectEqual(client.send(.get, "/v1/cluster").status, 429)
@@ -130,10 +137,13 @@ import Testing
             try await expectEqual(client.send(.post, "/v1/users", [.authorization: ""], body: common).status, 422)
         }
         let (platform, registry) = (server.platform, server.platform.registry)
-        #expect(platform.policy.listsApprovedOnly && platform.policy.declinesPerAddress == 4)
-        #expect(platform.payments.cardTesting.perUser == 3 && platform.payments.answerTime == .seconds(9))
+        #expect(platform.policy.listsApprovedOnly)
+        #expect(platform.policy.declinesPerAddress == 4)
+        #expect(platform.payments.cardTesting.perUser == 3)
+        #expect(platform.payments.answerTime == .seconds(9))
         let (mail, tickets) = (registry[NotificationSettings.self], registry[TicketSettings.self])
-        #expect(mail.unconfirmedPerDay == 0 && mail.firstRetrySeconds == 2)
+        #expect(mail.unconfirmedPerDay == 0)
+        #expect(mail.firstRetrySeconds == 2)
         #expect([tickets.holdSeconds, tickets.paymentSeconds, tickets.offerSeconds] == [30, 31, 32])
     }
 
@@ -162,7 +172,7 @@ import Testing
             _ = try await store.set("effects", to: "run", ifTag: store.status(of: "effects").tag, by: author)
             let export = try await client.send(.get, "/v1/users/me/export", as: world.zelda)
             #expect(export.json["configurationChanges"].array?.map { $0["name"].string } == ["effects", "log.level"])
-            expect(try await client.send(.delete, "/v1/users/\(world.zelda.id)").status < 300)
+            try await expectComparison(client.send(.delete, "/v1/users/\(world.zelda.id)").status, <, 300)
             try await world.runJobs(after: .seconds(5))
             for path in ["/v1/config", "/v1/config/history"] {
                 let text = try await client.send(.get, path).text

@@ -24,7 +24,11 @@ import Testing
 
             try await expectEqual(site.give().status, 201)
             let body = #"{"from": "gifts", "amount": 100, "bankAccount": "DE89370400440532013000"}"#
-            expect(try await site.post("/v1/events/\(site.event)/payouts", body, as: site.olga).status < 300)
+            try await expectComparison(
+                site.post("/v1/events/\(site.event)/payouts", body, as: site.olga).status,
+                <,
+                300
+            )
             expect(try await admin.open("/console").text.contains("Waiting for you Payouts to approve 1 Checks"))
         }
     }
@@ -51,7 +55,8 @@ import Testing
             let admin = try await site.browser("admin", "secret")
             site.server.cluster.state.withLockedValue { $0.leaders = [1, nil] }
             let page = try await admin.open("/console")
-            #expect(page.status == 200 && page.text.contains("One partition cannot be reached"))
+            #expect(page.status == 200)
+            #expect(page.text.contains("One partition cannot be reached"))
             #expect(page.text.contains("have not been checked yet") && !page.text.contains("Nothing is waiting"))
             expect(try await admin.open("/console/checks").text.contains("Most checks cannot run"))
         }

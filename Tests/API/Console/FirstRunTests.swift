@@ -30,7 +30,8 @@ import Testing
                 #expect(wrong.html.matches(of: #/id="(\w+)-error"/#).map { String($0.1) } == [name])
             }
             let refused = try await browser.send(form, Self.typed)
-            #expect(refused.status == 409 && refused.text.contains("Roofs"))
+            #expect(refused.status == 409)
+            #expect(refused.text.contains("Roofs"))
             try await expectEqual(world.post("/v1/events/\(world.event)/close", "{}").status, 200)
 
             let cause = try await browser.send(form, Self.typed)
@@ -39,7 +40,8 @@ import Testing
             let start = try await Browser(world.client.client).open("/?q=floor").html
             #expect(start.contains("A new floor") && start.contains("Village Hall</title>"))
             let site = await world.server.platform.siteIdentity()
-            #expect(site.isCharity && site.owner?.profile.color?.description == "#aa2200")
+            #expect(site.isCharity)
+            #expect(site.owner?.profile.color?.description == "#aa2200")
             #expect(site.owner?.profile.taxYearStart.description == "04-06")
             try await expectEqual(browser.open("/organize/new").form().fields["currency"], "GBP")
 
@@ -75,7 +77,7 @@ import Testing
             let browser = try await world.browser(world.owner)
             try await expectEqual(browser.open(link).form().fields["code"]?.count, 32)
             if isBlocked {
-                expect(try await world.client.send(.post, "/v1/users/\(berta.id)/block").status < 300)
+                try await expectComparison(world.client.send(.post, "/v1/users/\(berta.id)/block").status, <, 300)
             } else {
                 try await world.setRole("donor", of: berta)
             }

@@ -29,7 +29,8 @@ import Testing
             try await expectEqual(site.give().status, 201)
             try await site.runJobs()
             let (check, shown) = (try await Self.mailCheck(site.client), "554 5.7.1 [hidden] Relay access denied")
-            #expect(check["status"].string == "failed" && check["detail"].string?.contains(shown) == true)
+            #expect(check["status"].string == "failed")
+            #expect(check["detail"].string?.contains(shown) == true)
             let metrics = try await site.client.send(.get, "/metrics").text
             #expect(metrics.contains(#"gala_mail_waiting{reply="554 5.7.1"} 1"#) && !metrics.contains("dora@"))
             let otherNode = MailMonitor(site.server.platform.notifications.mailDiagnostics)
@@ -54,7 +55,8 @@ import Testing
             try await expectEqual(site.give().status, 201)
             try await site.runJobs()
             let check = try await Self.mailCheck(site.client)
-            #expect(check["status"].string == "ok" && check["detail"].string?.contains(reason) == true)
+            #expect(check["status"].string == "ok")
+            #expect(check["detail"].string?.contains(reason) == true)
         }
     }
 

@@ -62,7 +62,8 @@ import Testing
             for answer in [
                 try await site.give(), try await site.give(source: card), try await site.reserve(as: site.dora),
             ] {
-                #expect(answer.status == 422 && answer.json["errors"][0]["code"].string == "unknown-event")
+                #expect(answer.status == 422)
+                #expect(answer.json["errors"][0]["code"].string == "unknown-event")
             }
             try await expectEqual(site.client.send(.post, "/v1/verify").json["holds"], .bool(true))
             try await expectEqual(site.admin("/v1/events/\(site.event)/show"), 200)
@@ -98,7 +99,7 @@ import Testing
                 ? ["hide", "show"].map { "/v1/events/\(site.event)/\($0)" }
                 : ["block", "unblock"].map { "/v1/users/\(site.dora.id)/\($0)" }
             for (step, count) in zip(steps, [1, 2]) {
-                expect(try await site.admin(step) < 300)
+                try await expectComparison(site.admin(step), <, 300)
                 site.server.backend.advance(by: .seconds(32 * 86_400))
                 try await site.runJobs()
                 try await expectEqual(
@@ -123,7 +124,8 @@ import Testing
             let waiting = try await site.client.send(.get, "/v1/moderation/events?listing=awaiting-approval").json[
                 "items"
             ]
-            #expect(waiting[0]["organizer"].string == "olga" && waiting[0]["organizationId"].string == site.olga.id)
+            #expect(waiting[0]["organizer"].string == "olga")
+            #expect(waiting[0]["organizationId"].string == site.olga.id)
             try await expectEqual(site.admin("/v1/organizations/77/approve"), 404)
             for _ in 0..<2 { try await expectEqual(site.admin("/v1/organizations/\(site.olga.id)/approve"), 204) }
             expect(try await visitor.open("/?q=well").text.contains("Tamale"))
@@ -147,7 +149,8 @@ import Testing
             let signIn = try await browser.open("/me")
             #expect(signIn.address.hasPrefix("/sign-in"))
             let refused = try await browser.send(signIn.form(), ["username": "dora", "password": dora.password])
-            #expect(refused.status == 403 && refused.text.contains("This account is blocked"))
+            #expect(refused.status == 403)
+            #expect(refused.text.contains("This account is blocked"))
             try await expectEqual(
                 client.send(.get, "/v1/moderation/blocked-users").json["items"][0]["userId"].string,
                 dora.id
@@ -182,7 +185,8 @@ import Testing
             var page = try await admin.open("/console/moderation/events/\(site.event)")
             for (step, result) in [("approve", "is approved"), ("hide", "Show it again"), ("close", "Closed")] {
                 page = try await admin.send(page.form(), ["step": step])
-                #expect(page.status == 200 && page.text.contains(result), "\(page.text)")
+                #expect(page.status == 200, "\(page.text)")
+                #expect(page.text.contains(result), "\(page.text)")
             }
             expect(try await admin.open("/console/moderation?only=hidden&q=well").text.contains("Tamale"))
             expect(try await admin.open("/console/moderation/users?q=nobody").text.contains("There is no user nobody"))

@@ -131,7 +131,8 @@ import Testing
         try await Site.run(.live) { site in
             try await LedgerIdentity(site.server.platform.services, gateway: nil).requireMatchingMode()
             let answer = try await site.give(1_000)
-            #expect(answer.status == 503 && answer.code == "gateway-unavailable")
+            #expect(answer.status == 503)
+            #expect(answer.code == "gateway-unavailable")
             #expect(site.world.charges().isEmpty)
             try await expectEqual(site.check("mode"), "failed")
             expect(try await site.client.send(.get, "/metrics").text.contains("gala_gateway_mode_mismatch 1"))
@@ -147,7 +148,8 @@ import Testing
             }
             #expect(statuses == Array(repeating: 402, count: 10) + [429, 429])
             let refused = try await site.give(500)
-            #expect(refused.code == "rate-limited" && (1...600).contains(Int(refused.headers[.retryAfter] ?? "") ?? 0))
+            #expect(refused.code == "rate-limited")
+            #expect((1...600).contains(Int(refused.headers[.retryAfter] ?? "") ?? 0))
             #expect(site.world.with { $0.allIntents(at: 0) }.count == 10)
         }
     }
@@ -160,7 +162,8 @@ import Testing
             _ = try await browser.send(browser.open("/sign-in").form(), credentials)
             let form = try await browser.open("/me/wallet").form("/me/wallet")
             let page = try await browser.send(form, ["amount": "20", "currency": "USD", "card": "tok_ok"])
-            #expect(page.status == 429 && page.text.contains("Too many cards were declined"), "\(page.text)")
+            #expect(page.status == 429, "\(page.text)")
+            #expect(page.text.contains("Too many cards were declined"), "\(page.text)")
             #expect(site.world.charges().isEmpty)
         }
     }
@@ -185,7 +188,8 @@ import Testing
             try await site.advance(seconds: 2)
             let mails = try await site.mails(to: "dora@example.org")
             let marked = mails.filter { $0.text.contains("TEST: This site is in test mode.") }
-            #expect(mails.count == 2 && marked.map(\.kind) == ["donation-receipt"])
+            #expect(mails.count == 2)
+            #expect(marked.map(\.kind) == ["donation-receipt"])
         }
     }
 
@@ -408,7 +412,8 @@ import Testing
                 .drain()
             let payout = try await site.requestPayout(5_000)
             let refused = try await site.submit(payout, ["step": "approve"])
-            #expect(refused.status == 409 && refused.text.contains("Override the warning"), "\(refused.text)")
+            #expect(refused.status == 409, "\(refused.text)")
+            #expect(refused.text.contains("Override the warning"), "\(refused.text)")
             expect(
                 try await site.submit(payout, ["step": "approve", "override": "on"]).text.contains("To be transferred")
             )

@@ -21,7 +21,8 @@ import Testing
             let admin = Browser(client.client)
             _ = try await admin.send(admin.open("/sign-in").form(), ["username": "admin", "password": "secret"])
             let created = try await admin.send(admin.open("/console/namespaces").form(), ["name": "shop"])
-            #expect(created.address == Self.home && created.text.contains("0 bytes of 1 GiB"))
+            #expect(created.address == Self.home)
+            #expect(created.text.contains("0 bytes of 1 GiB"))
             try await script(admin, server.platform.namespaces.open("shop"), server, client)
         }
     }
@@ -36,7 +37,8 @@ import Testing
     @Test func limitsAreCheckedAndAFullNamespaceIsReported() async throws {
         try await withShop { admin, shop, server, client in
             let again = try await admin.send(admin.open("/console/namespaces").form(), ["name": "shop"])
-            #expect(again.status == 409 && again.text.contains("A namespace with this name exists."))
+            #expect(again.status == 409)
+            #expect(again.text.contains("A namespace with this name exists."))
             let form = try await admin.open(Self.home).form()
             for quota in ["1023", "1.5 GiB", "9999999999 TiB", ""] {
                 expect(try await admin.send(form, ["quota": quota]).text.contains("Must be from 1 KiB"))
@@ -88,7 +90,8 @@ import Testing
             #expect(issued.headers[.cacheControl] == "no-store")
             let secret = String(try #require(issued.html.firstMatch(of: #/id="secret">([^<]*)/#)?.1))
             let again = try await admin.send(form, typed)
-            #expect(again.status == 422 && !again.html.contains(secret))
+            #expect(again.status == 422)
+            #expect(!again.html.contains(secret))
             let headers: HTTPFields = [.authorization: "Bearer \(secret)"]
             try await expectEqual(client.send(.get, "/v1/namespaces/shop", headers).status, 200)
             let revocation = String(try #require(again.html.firstMatch(of: #/action="([^"]*revoke)"/#)?.1))

@@ -46,11 +46,11 @@ import Testing
             let berta = try await world.client.user("berta")
             let event = "/v1/events/\(try await world.personalCause("Boats", of: berta))"
             let hidden = withItsOrganization ? "/v1/organizations/\(berta.id)" : event
-            expect(try await world.client.send(.post, hidden + "/hide").status < 300)
+            try await expectComparison(world.client.send(.post, hidden + "/hide").status, <, 300)
             try await world.runJobs()
             try await world.ownSite()
             if withItsOrganization {
-                expect(try await world.client.send(.post, hidden + "/show").status < 300)
+                try await expectComparison(world.client.send(.post, hidden + "/show").status, <, 300)
                 try await world.runJobs()
             }
             try await expectEqual(world.client.send(.post, event + "/show").code, "other-organizers")
@@ -71,7 +71,8 @@ import Testing
         }
         var balance = try await EventBalance(event, currency, in: database.snapshot())
         balance.banked = BankedFunds(balance).amounts
-        #expect(balance.banked == [.gifts: 970] && balance.surplus(of: .gifts) == 0)
+        #expect(balance.banked == [.gifts: 970])
+        #expect(balance.surplus(of: .gifts) == 0)
     }
 
     @Test func anEventCreatedDuringThePreparationStopsTheChange() async throws {
@@ -134,8 +135,9 @@ import Testing
             for isOwn in [false, true] {
                 try await world.ownSite(isOwn)
                 let money = try await browser.open("/organize/\(world.event)/money").html
-                #expect(money.contains(#"name="bankAccount""#) != isOwn && money.contains("Deposits and fees") == isOwn)
-                expect(try await browser.open("/me/wallet").html.contains(#"name="amount""#) != isOwn)
+                #expect(money.contains(#"name="bankAccount""#) != isOwn)
+                #expect(money.contains("Deposits and fees") == isOwn)
+                try await expectComparison(browser.open("/me/wallet").html.contains(#"name="amount""#), !=, isOwn)
                 #expect(world.server.platform.payments.deductsFees == isOwn)
             }
             expect(try await browser.open("/me/wallet?add").html.contains(#"name="amount""#))
@@ -153,7 +155,8 @@ import Testing
             try await world.create("/v1/donations/\(early)/refunds", "{}")
             for _ in 0..<2 { try await world.fund(cause: world.event) }
             let outlook = try await world.server.platform.payouts.outlook(of: #require(EventID(world.event)))
-            #expect(outlook.payableGifts == 1_000 && outlook.banked == 1_000)
+            #expect(outlook.payableGifts == 1_000)
+            #expect(outlook.banked == 1_000)
             try await expectEqual(world.askForPayout(1_001, of: world.event).code, "insufficient-funds")
             try await expectEqual(world.askForPayout(1_000, of: world.event).status, 201)
         }
@@ -228,7 +231,8 @@ import Testing
 
     @Test func aColourIsDarkenedOnlyAsFarAsContrastNeeds() throws {
         let (passing, failing) = (try #require(BrandColor("#767676")), try #require(BrandColor("#777777")))
-        #expect(passing.darkened() == passing && failing.darkened() != failing)
+        #expect(passing.darkened() == passing)
+        #expect(failing.darkened() != failing)
         #expect(BrandColor("#FFFF00")?.darkened().description == "#7a7a00")
         for text in ["", "#fff", "ff00000", "#+fffff", "#ＦＦＦＦＦＦ"] { #expect(BrandColor(text) == nil) }
     }

@@ -136,7 +136,7 @@ extension DispatchAPI {
             try await api.assign(request, to: api.alan)
             try await api.request(service)
             let second = try await api.offer(to: api.alan)
-            expect(try await api.confirm(request).json["orderId"] != .null)
+            try await expectComparison(api.confirm(request).json["orderId"], !=, .null)
             for offer in [first, second] {
                 try await expectEqual(api.post(offer + "/accept", as: api.alan).status, 409)
             }

@@ -23,7 +23,7 @@ import Testing
 
     private static func topUp(_ api: DispatchAPI, _ user: TestUser) async throws {
         let body = #"{"amount": 5000, "currency": "USD", "source": "tok_ok"}"#
-        try #require(try await api.post("/v1/wallet/top-ups", as: user, body).status == 201)
+        try await requireComparison(api.post("/v1/wallet/top-ups", as: user, body).status, ==, 201)
     }
 
     private static func balance(_ api: DispatchAPI) async throws -> Int? {
@@ -43,9 +43,9 @@ import Testing
             try await expectEqual(api.post(order + "/payment", as: api.alan, Self.wallet).status, 403)
             try await Self.topUp(api, api.rita)
             let paid = try await api.post(order + "/payment", as: api.rita, Self.wallet, key: "pay")
-            #expect(
-                paid.status == 200 && paid.json["status"].string == "closed" && paid.json["bill"]["total"].int == 1_659
-            )
+            #expect(paid.status == 200)
+            #expect(paid.json["status"].string == "closed")
+            #expect(paid.json["bill"]["total"].int == 1_659)
             try await expectEqual(api.post(order + "/payment", as: api.rita, Self.wallet, key: "pay").bytes, paid.bytes)
             try await expectEqual(api.post(order + "/payment", as: api.rita, Self.wallet).code, "already-paid")
             try await expectEqual(Self.balance(api), 1_475)
@@ -64,17 +64,21 @@ import Testing
                 "order-tax"
             )
             let promo = try await api.client.send(.get, "/v1/dispatch/promo-codes").json["items"].array?.first
-            #expect(promo?["used"].int == 150 && promo?["remaining"].int == 750)
+            #expect(promo?["used"].int == 150)
+            #expect(promo?["remaining"].int == 750)
 
             let path = "/v1/invoices/" + (try #require(paid.json["invoiceId"].string))
             let invoice = try await api.get(path, as: api.rita).json
-            #expect(invoice["number"].string?.hasSuffix("-000001") == true && invoice["paidBy"].string == "wallet")
-            #expect(invoice["seller"]["name"].string == "Helping Hands" && invoice["bill"]["commission"].int == nil)
+            #expect(invoice["number"].string?.hasSuffix("-000001") == true)
+            #expect(invoice["paidBy"].string == "wallet")
+            #expect(invoice["seller"]["name"].string == "Helping Hands")
+            #expect(invoice["bill"]["commission"].int == nil)
             try await expectEqual(api.get(path, as: api.alan).json["bill"]["earnings"].int, 1_475)
 
             try await expectEqual(api.post(order + "/refunds", as: api.rita, "{}").status, 403)
             let refund = try await api.post(order + "/refunds", as: api.mia, #"{"amount": 659}"#)
-            #expect(refund.status == 201 && refund.json["creditNote"]["bill"]["total"].int == 659)
+            #expect(refund.status == 201)
+            #expect(refund.json["creditNote"]["bill"]["total"].int == 659)
             try await expectEqual(api.get(#require(refund.headers[.location]), as: api.mia).json["to"].string, "wallet")
             try await expectEqual(api.post(order + "/refunds", as: api.mia).json["amount"].int, 1_000)
             try await expectEqual(Self.balance(api), 0)
@@ -102,7 +106,8 @@ import Testing
                 try await expectEqual(api.ask(service, #", "promoCode": "\#(code)""#).status, status)
             }
             let ended = try await api.client.send(.post, "/v1/dispatch/promo-codes/end", body: #"{"code": "b"}"#)
-            #expect(ended.json["endsAt"].string != nil && ended.json["reserved"].int == 1)
+            #expect(ended.json["endsAt"].string != nil)
+            #expect(ended.json["reserved"].int == 1)
             try await expectEqual(api.ask(service, #", "promoCode": "B""#).code, "unknown-promo-code")
         }
     }
@@ -113,9 +118,9 @@ import Testing
             try await expectEqual(api.get(order, as: api.alan).json["address"].string, "Elm Street 1")
             try await api.post(request + "/cancel", as: api.rita)
             let seen = try await api.get(order, as: api.alan).json
-            #expect(
-                seen["status"].string == "cancelled" && seen["address"].string == nil && seen["place"].object == nil
-            )
+            #expect(seen["status"].string == "cancelled")
+            #expect(seen["address"].string == nil)
+            #expect(seen["place"].object == nil)
             try await expectEqual(api.get(order, as: api.rita).json["address"].string, "Elm Street 1")
         }
     }
@@ -129,21 +134,23 @@ import Testing
                 as: api.rita,
                 #"{"source": \#(CheckoutScene.card("tok_declined"))}"#
             )
-            #expect(declined.status == 402 && declined.code == "payment-declined")
+            #expect(declined.status == 402)
+            #expect(declined.code == "payment-declined")
             let begun = try await api.post(
                 order + "/payment",
                 as: api.rita,
                 #"{"source": \#(CheckoutScene.checkout), "tip": 78}"#
             )
-            #expect(
-                begun.status == 202 && begun.json["status"].string == "processing" && begun.headers[.location] == order
-            )
+            #expect(begun.status == 202)
+            #expect(begun.json["status"].string == "processing")
+            #expect(begun.headers[.location] == order)
             let now = Int64(api.server.backend.estimatedNow.milliseconds)
             let url = try #require(begun.json["nextAction"]["url"].string)
             #expect(sandbox.pay(session: url, method: "paypal", at: now))
             try await api.pass(seconds: 10)
             let closed = try await api.get(order, as: api.rita).json
-            #expect(closed["status"].string == "closed" && closed["payment"]["type"].string == "card")
+            #expect(closed["status"].string == "closed")
+            #expect(closed["payment"]["type"].string == "card")
             #expect(sandbox.charges(at: now).map(\.amount) == [1_700])
             let paper = try await api.get("/v1/invoices/\(closed["invoiceId"].string ?? "")/paper", as: api.rita)
             try paper.pdfText.expect(has: "Paid with PayPal.", lacks: "by card")
@@ -168,7 +175,8 @@ import Testing
             )
             try await api.post(order + "/payment", as: api.rita, Self.cash)
             let closed = try await api.post(order + "/cash", as: api.alan, yes).json
-            #expect(closed["status"].string == "closed" && closed["bill"]["tip"].int == 100)
+            #expect(closed["status"].string == "closed")
+            #expect(closed["bill"]["tip"].int == 100)
             try await expectEqual(Self.balance(api), -347)
 
             let erased = try await api.client.send(.delete, "/v1/users/\(api.alan.id)")
@@ -218,7 +226,7 @@ import Testing
 
             let export = try await api.get("/v1/users/me/export", as: api.alan).text
             #expect(export.contains("DE02 1203") && export.contains("order-commission"))
-            expect(try await api.client.send(.delete, "/v1/users/\(api.alan.id)").status < 300)
+            try await expectComparison(api.client.send(.delete, "/v1/users/\(api.alan.id)").status, <, 300)
             try await api.pass(seconds: 60)
             try await expectEqual(api.client.send(.get, first).json["bankAccount"].string, "[deleted]")
             expect(try await api.client.send(.get, second).text.contains("DE02 1203"))
@@ -228,9 +236,10 @@ import Testing
     @Test func anInvoiceKeepsTheLetterheadOfItsIssue() async throws {
         try await DispatchAPI.run { api in
             func save(_ profile: String) async throws {
-                try #require(
-                    try await api.client.send(.put, api.organization + "/profile", as: api.mia, body: profile).status
-                        == 200
+                try await requireComparison(
+                    api.client.send(.put, api.organization + "/profile", as: api.mia, body: profile).status,
+                    ==,
+                    200
                 )
             }
             try await save(CharityWorld.profile)
@@ -270,7 +279,7 @@ import Testing
             let before = try await get("text/html;q=0.5, application/json")
             #expect(before.json["kind"].string == "invoice")
             try await expectEqual(api.get("/v1/users/me/export", as: api.rita).json["invoices"].array?.count, 1)
-            expect(try await api.client.send(.delete, "/v1/users/\(api.rita.id)").status < 300)
+            try await expectComparison(api.client.send(.delete, "/v1/users/\(api.rita.id)").status, <, 300)
             try await api.pass(seconds: 60)
             try await expectEqual(get("*/*").bytes, before.bytes)
         }

@@ -76,7 +76,7 @@ import Testing
             try await expectEqual(api.client.send(.delete, request + "/caller", as: api.mia).code, "open-orders")
 
             let paid = try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
-            expect(try await api.post(order + "/refunds", as: api.mia, #"{"amount": 100}"#).status < 300)
+            try await expectComparison(api.post(order + "/refunds", as: api.mia, #"{"amount": 100}"#).status, <, 300)
             for _ in 0..<2 {
                 try await expectEqual(api.client.send(.delete, request + "/caller", as: api.mia).status, 204)
             }
@@ -154,7 +154,8 @@ import Testing
             let alan = try await api.browser("alan")
             for list in ["board", "services"] {
                 let page = try await alan.open("/dispatch/\(api.alan.id)/\(list)")
-                #expect(page.status == 200 && !page.html.contains("/services/new"))
+                #expect(page.status == 200)
+                #expect(!page.html.contains("/services/new"))
             }
             try await expectEqual(api.ask(earlier, by: api.alan).status, 201)
             _ = try await api.service()

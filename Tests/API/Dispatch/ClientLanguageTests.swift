@@ -40,7 +40,8 @@ private struct Proofreader {
         status: Int = 200,
         at location: SourceLocation = #_sourceLocation
     ) -> Browser.Window {
-        #expect(page.status == status && page.headers[.contentLanguage] == language.rawValue, sourceLocation: location)
+        #expect(page.status == status, sourceLocation: location)
+        #expect(page.headers[.contentLanguage] == language.rawValue, sourceLocation: location)
         // The names of months come from tables of their own.
         let html = page.html.replacing(#/<time.*?</time>|Name of \w+|&\w+;/#, with: " ")
         let labels = html.matches(of: #/aria-label="([^"]*)"/#).map { String($0.1) }
@@ -118,10 +119,8 @@ private struct Proofreader {
             let request = try await api.request(service).replacing("/v1/dispatch", with: "/helpers")
             for path in [page, page + "/history", invoice, request] {
                 let shown = try await mia.open(path)
-                #expect(
-                    shown.headers[.contentLanguage] == "en" && shown.html.contains(api.scene + "/services"),
-                    "\(path)"
-                )
+                #expect(shown.headers[.contentLanguage] == "en", "\(path)")
+                #expect(shown.html.contains(api.scene + "/services"), "\(path)")
                 expect(try await !rita.open(path).html.contains(api.scene))
             }
             try await mia.take("refund", on: page, ["amount": "x"]).shows("Please enter an amount")

@@ -27,7 +27,8 @@ import Testing
             try await api.pass(seconds: 121)
             try await api.post(request + "/cancel", as: api.rita)
             let closed = try await api.post(order + "/cash", as: api.mia, Self.received).json
-            #expect(closed["bill"]["total"].int == 2_000 && closed["payment"]["guarantorId"].string == api.mia.id)
+            #expect(closed["bill"]["total"].int == 2_000)
+            #expect(closed["payment"]["guarantorId"].string == api.mia.id)
             try await expectEqual(Self.debts(api), [api.mia.id: 300])
             try await api.post(order + "/refunds", as: api.mia, #"{"amount": 1000}"#)
             try await expectEqual(Self.debts(api), [api.mia.id: 150])
@@ -49,7 +50,7 @@ import Testing
             try await expectEqual(Self.debts(api), [:])
             try await expectEqual(api.post(order + "/refunds", as: api.mia).status, 201)
             try await expectEqual(api.me(api.alan)["balances"].array?.first?["amount"].int, 0)
-            expect(try await api.client.send(.delete, "/v1/users/\(api.alan.id)").status < 300)
+            try await expectComparison(api.client.send(.delete, "/v1/users/\(api.alan.id)").status, <, 300)
         }
     }
 
@@ -62,9 +63,11 @@ import Testing
             try await api.pass(seconds: 301)
             try await expectEqual(api.ask(service).code, "unpaid-order")
             let unpaid = try await api.client.send(.get, "/v1/users/\(api.rita.id)/unpaid-orders")
-            #expect(unpaid.json["items"].array?.count == 1 && !unpaid.text.contains("Zebra"))
+            #expect(unpaid.json["items"].array?.count == 1)
+            #expect(!unpaid.text.contains("Zebra"))
             let waived = try await api.client.send(.post, order + "/waive", body: #"{"reason": "Abuse"}"#)
-            #expect(waived.json["status"].string == "closed" && !waived.text.contains("Zebra"))
+            #expect(waived.json["status"].string == "closed")
+            #expect(!waived.text.contains("Zebra"))
             try await expectEqual(api.ask(service).status, 201)
         }
     }

@@ -79,7 +79,8 @@ import Testing
             try await api.pass()
             let mails = outside.mails.filter { $0.recipient.hasPrefix("rita") }
                 .map { String(decoding: $0.message, as: UTF8.self) }.filter { $0.contains("Cheer") }
-            #expect(mails.count == 12 && mails.count { $0.contains("The bill is") } == 4)
+            #expect(mails.count == 12)
+            #expect(mails.count { $0.contains("The bill is") } == 4)
         }
     }
 
@@ -174,12 +175,13 @@ import Testing
             }
             try await expectEqual(api.list("source", feedback, as: api.alan), ["associate"])
             let export = try await api.get("/v1/users/me/export", as: api.alan)
-            #expect(export.status == 200 && !export.text.contains("Zebra"))
+            #expect(export.status == 200)
+            #expect(!export.text.contains("Zebra"))
 
             try await api.request(service)
             try await expectEqual(api.me(api.alan)["offer"], .null)
             try await api.request(service, by: api.mia)
-            expect(try await api.me(api.alan)["offer"] != .null)
+            try await expectComparison(api.me(api.alan)["offer"], !=, .null)
         }
     }
 

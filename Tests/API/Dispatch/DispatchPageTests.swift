@@ -28,7 +28,8 @@ import Testing
             let tracked = try await rita.open(waiting.address)
             tracked.shows("is on the way", "100 m north of the location", "<b>Twelve</b> tables")
             let code = String(try #require(tracked.html.firstMatch(of: #/secret-code[^>]*>(\d{4})</#)?.1))
-            #expect(tracked.address == page && !tracked.text.contains("Commission"))
+            #expect(tracked.address == page)
+            #expect(!tracked.text.contains("Commission"))
             for other in [alan, try await api.browser("mia")] {
                 expect(try await !other.open(page).html.contains("secret-code"))
             }
@@ -164,7 +165,7 @@ import Testing
             try await api.engage(bea)
             try await mia.open(second).shows("Name of bea")
             try await mia.take("reassign", on: second, ["associateId": bea.id]).shows("is not coming")
-            expect(try await api.me(bea)["offer"] != .null)
+            try await expectComparison(api.me(bea)["offer"], !=, .null)
         }
     }
 

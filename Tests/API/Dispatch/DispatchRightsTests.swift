@@ -14,11 +14,11 @@ import Testing
 extension DispatchAPI {
     func accept(_ kind: String, as user: TestUser) async throws {
         let body = #"{"kind": "\#(kind)", "id": "\#(organization.dropFirst("/v1/organizations/".count))"}"#
-        try #require(try await post("/v1/users/me/invitations/accept", as: user, body).status == 204)
+        try await requireComparison(post("/v1/users/me/invitations/accept", as: user, body).status, ==, 204)
     }
 
     fileprivate func moderate(_ path: String) async throws {
-        try #require(try await client.send(.post, path).status < 300)
+        try await requireComparison(client.send(.post, path).status, <, 300)
     }
 }
 
@@ -131,7 +131,7 @@ extension DispatchAPI {
             for name in ["present", "invited", "removed", "blocked"] {
                 let user = try await api.client.user(name)
                 let (path, body) = ("\(api.organization)/members/\(user.id)", #"{"role": "manager"}"#)
-                try #require(try await api.client.send(.put, path, as: api.mia, body: body).status < 300)
+                try await requireComparison(api.client.send(.put, path, as: api.mia, body: body).status, <, 300)
                 if name != "invited" {
                     try await api.accept("membership", as: user)
                 }

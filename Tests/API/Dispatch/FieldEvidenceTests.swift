@@ -66,7 +66,8 @@ extension DispatchAPI {
             default: try await api.post(request + "/cancel", as: api.rita)
             }
             let ended = try await api.get(order, as: api.rita).json
-            #expect(ended["status"].string == "cancelled" && ended["bill"]["total"].int == 0)
+            #expect(ended["status"].string == "cancelled")
+            #expect(ended["bill"]["total"].int == 0)
             try await expectEqual(api.status(of: request), "cancelled")
         }
     }
@@ -169,7 +170,8 @@ extension DispatchAPI {
 
             try await api.request(service, by: api.mia, #", "callerName": "Mrs Zebra""#)
             let accepted = try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan).json
-            #expect(accepted["code"].string == nil && accepted["requester"]["name"].string == "Mrs Zebra")
+            #expect(accepted["code"].string == nil)
+            #expect(accepted["requester"]["name"].string == "Mrs Zebra")
             let order = "/v1/orders/" + (try #require(accepted["id"].string))
             try await expectEqual(api.post(order + "/arrive", as: api.mia, #"{"code": "x"}"#).status, 422)
             try api.move(api.alan, to: 900)

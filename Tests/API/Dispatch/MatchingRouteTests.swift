@@ -31,15 +31,18 @@ import Testing
             let refused = try await patch(#"{"minimumMinutes": 481}"#)
             #expect(refused.json["errors"].array?.first?["pointer"].string == "/minimumMinutes")
             let changed = try await patch(#"{"baseFee": 9000}"#).json
-            #expect(changed["baseFee"].int == 9_000 && changed["minuteFee"].int == 50)
+            #expect(changed["baseFee"].int == 9_000)
+            #expect(changed["minuteFee"].int == 50)
             try await expectEqual(patch(#"{"baseFee": 1}"#).status, 412)
             api.server.platform.registry[ClusterSettings.self].set(.dispatchCommission, to: 5_000)
 
             let own = try await api.get(request, as: api.rita).json["estimate"]
-            #expect(own["total"].int == 2_162 && own["commission"] == .null)
+            #expect(own["total"].int == 2_162)
+            #expect(own["commission"] == .null)
             try await expectEqual(api.get(request, as: api.mia).json["estimate"]["commission"].int, 300)
             let order = try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan).json
-            #expect(order["bill"]["baseFee"].int == 1_000 && order["bill"]["earnings"].int == 1_700)
+            #expect(order["bill"]["baseFee"].int == 1_000)
+            #expect(order["bill"]["earnings"].int == 1_700)
         }
     }
 
@@ -54,7 +57,8 @@ import Testing
             let path = "/v1/services?latitude=47&longitude=8&minutes=30"
             let items = try #require(try await api.get(path, as: api.rita).json["items"].array)
             #expect(items.map { $0["zone"].string } == ["Inner", "City"])
-            #expect(items.map { $0["free"].int } == [1, 0] && items.map { $0["arrivalMinutes"].int } == [4, nil])
+            #expect(items.map { $0["free"].int } == [1, 0])
+            #expect(items.map { $0["arrivalMinutes"].int } == [4, nil])
             #expect(items.first?["estimate"]["total"].int == 500)
             let cursor = try #require(try await api.get(path + "&limit=1", as: api.rita).json["nextCursor"].string)
             try await expectEqual(api.list("id", path + "&cursor=" + cursor, as: api.rita), [other])
@@ -69,12 +73,14 @@ import Testing
             try await api.engage(berta, at: 900)
             let body = #"{"serviceId": "\#(service)", "place": \#(DispatchAPI.place), "note": "Zebra"}"#
             let made = try await api.post("/v1/dispatch/requests", as: api.rita, body, key: "once")
-            #expect(made.status == 201 && made.json["status"].string == "searching")
+            #expect(made.status == 201)
+            #expect(made.json["status"].string == "searching")
             try await expectEqual(api.post("/v1/dispatch/requests", as: api.rita, body, key: "once").bytes, made.bytes)
             let request = try #require(made.headers[.location])
 
             let status = try await api.get("/v1/associates/me", as: api.alan)
-            #expect(status.json["offer"]["distanceMeters"].int == 100 && !status.text.contains("Zebra"))
+            #expect(status.json["offer"]["distanceMeters"].int == 100)
+            #expect(!status.text.contains("Zebra"))
             try await expectEqual(api.get(request, as: api.alan).status, 404)
             let offer = try await api.offer(to: api.alan)
             try await expectEqual(api.post(offer + "/accept", as: berta).status, 404)
@@ -83,7 +89,8 @@ import Testing
             try await expectEqual(api.me(berta)["order"]["id"], order["id"])
             expectEqual(order["code"], .null)
             let matched = try await api.get(request, as: api.rita).json
-            #expect(matched["status"].string == "matched" && matched["offers"].int == 2)
+            #expect(matched["status"].string == "matched")
+            #expect(matched["offers"].int == 2)
             #expect(matched["orderId"] == order["id"])
 
             try await api.post("/v1/orders/\(order["id"].string ?? "")/cancel", as: berta)
@@ -165,7 +172,7 @@ import Testing
             let nearby = "/v1/services?latitude=47&longitude=8"
             try await expectEqual(api.list("id", nearby, as: api.rita), [])
             try await expectEqual(api.ask(service).code, "unknown-service")
-            expect(try await api.client.send(.post, api.organization + "/approve").status < 300)
+            try await expectComparison(api.client.send(.post, api.organization + "/approve").status, <, 300)
             try await expectEqual(api.list("id", nearby, as: api.rita), [service])
             try await expectEqual(api.ask(service).status, 201)
         }
@@ -178,21 +185,24 @@ import Testing
             let details = #", "address": "Zebra", "recipient": "Zebra", "note": "Zebra""#
             let request = try await api.request(service, details)
             let export = try await api.get("/v1/users/me/export", as: api.rita).json["dispatchRequests"].array?.first
-            #expect(export?["note"].string == "Zebra" && export?["place"] != .null)
+            #expect(export?["note"].string == "Zebra")
+            #expect(export?["place"] != .null)
             let own = try await api.get("/v1/users/me/export", as: api.alan).json
-            #expect(own["engagements"].array?.count == 1 && own["dispatchOffers"].array?.count == 1)
+            #expect(own["engagements"].array?.count == 1)
+            #expect(own["dispatchOffers"].array?.count == 1)
 
-            expect(try await api.client.send(.delete, "/v1/users/\(api.alan.id)").status < 300)
+            try await expectComparison(api.client.send(.delete, "/v1/users/\(api.alan.id)").status, <, 300)
             try await api.pass()
             try await api.pass(seconds: 2)
             try await expectEqual(api.list("userId", api.organization + "/associates", as: api.mia), [berta.id])
             let offer = try await api.offer(to: berta)
 
-            expect(try await api.client.send(.delete, "/v1/users/\(api.rita.id)").status < 300)
+            try await expectComparison(api.client.send(.delete, "/v1/users/\(api.rita.id)").status, <, 300)
             try await expectEqual(api.post(offer + "/accept", as: berta).status, 409)
             try await api.pass()
             let erased = try await api.get(request, as: api.mia)
-            #expect(erased.json["status"].string == "cancelled" && erased.json["place"] == .null)
+            #expect(erased.json["status"].string == "cancelled")
+            #expect(erased.json["place"] == .null)
             #expect(!erased.text.contains("Zebra"))
             try await expectEqual(api.me(berta)["offer"], .null)
         }

@@ -42,7 +42,7 @@ import Testing
             try await api.giveSiteToSeller()
             let order = try await api.cardOrder()
             try await api.pay(payout: api.requestEarnings())
-            expect(try await api.client.send(.delete, "/v1/users/\(api.alan.id)").status < 300)
+            try await expectComparison(api.client.send(.delete, "/v1/users/\(api.alan.id)").status, <, 300)
             try await api.pass()
             try await expectEqual(api.post(order + "/refunds", as: api.mia).status, 201)
             try await api.pass()
@@ -83,9 +83,11 @@ import Testing
             }
             _ = try await api.requestEarnings()
             let refused = try await api.post(order + "/refunds", as: api.mia, Self.tenth)
-            #expect(refused.code == "insufficient-funds" && refused.text.contains("cancel an open payout"))
+            #expect(refused.code == "insufficient-funds")
+            #expect(refused.text.contains("cancel an open payout"))
             let admin = try await api.refundAsAdmin(order, Self.tenth)
-            #expect(admin.status == 403 && admin.text.contains("dashboard"))
+            #expect(admin.status == 403)
+            #expect(admin.text.contains("dashboard"))
         }
     }
 
@@ -101,7 +103,8 @@ import Testing
             try await api.pageText(String(order.dropFirst("/v1".count)), as: user).expect(has: button)
             let closed = try await api.post(order + "/cash", as: withdrawsDenial ? api.alan : api.mia, Self.received)
                 .json
-            #expect(closed["status"].string == "closed" && closed["payment"]["guarantorId"].string == nil)
+            #expect(closed["status"].string == "closed")
+            #expect(closed["payment"]["guarantorId"].string == nil)
             try await expectEqual(api.earnings(of: api.alan), -3_500)
             try await expectEqual(api.earnings(of: api.mia), 0)
         }
@@ -140,7 +143,8 @@ import Testing
             func check(_ settlement: String, earnings: Int) async throws {
                 let found = try await api.get(order, as: api.alan).json
                 #expect(found["payment"]["settlement"].string == settlement)
-                #expect(found["netBill"]["earnings"].int == earnings && found["bill"]["earnings"].int == 8_500)
+                #expect(found["netBill"]["earnings"].int == earnings)
+                #expect(found["bill"]["earnings"].int == 8_500)
                 try await expectEqual(api.earnings(of: api.alan), earnings)
                 let entries = try await api.get("/v1/associates/me/entries", as: api.alan).json["items"].array ?? []
                 #expect(entries.compactMap { $0["amount"].int }.reduce(0, +) == earnings)

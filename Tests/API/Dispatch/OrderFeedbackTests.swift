@@ -28,7 +28,8 @@ import Testing
             try await expectEqual(rate(second, 3, as: api.alan).status, 201)
             try await expectEqual(rate(first, 1, as: api.alan).code, "feedback-closed")
             let order = try await api.get(first, as: api.mia).json
-            #expect(order["associate"]["rating"] == .fraction(3.5) && order["requester"]["rating"].int == 3)
+            #expect(order["associate"]["rating"] == .fraction(3.5))
+            #expect(order["requester"]["rating"].int == 3)
             try await expectEqual(api.list("source", second + "/feedback", as: api.mia), ["requester", "associate"])
         }
     }
@@ -42,7 +43,8 @@ import Testing
             try await expectEqual(api.socialPost("1", "A", #", "url": "javascript:alert(1)""#).status, 422)
 
             let matched = try await api.socialPost("1", #" Great!\r\n#gala 7 #Gala \#(id). "#)
-            #expect(matched.json["status"].string == "matched" && matched.json["orderId"].string == id)
+            #expect(matched.json["status"].string == "matched")
+            #expect(matched.json["orderId"].string == id)
             try await expectEqual(api.socialPost("1", "#gala \(otherID)").text, matched.text)
             try await expectEqual(
                 api.list("comment", first + "/feedback", as: api.alan),
@@ -51,7 +53,8 @@ import Testing
             try await expectEqual(api.me(api.alan)["rating"], .null)
 
             let stray = try await api.socialPost("2", "Thanks").json
-            #expect(stray["status"].string == "quarantined" && stray["orderId"] == .null)
+            #expect(stray["status"].string == "quarantined")
+            #expect(stray["orderId"] == .null)
             func quarantined() async throws -> [ReadJSON]? {
                 try await api.client.send(.get, "/v1/social/posts?status=quarantined").json["items"].array?
                     .map { $0["id"] }

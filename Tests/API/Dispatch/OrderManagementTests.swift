@@ -39,9 +39,10 @@ import Testing
             )
             try await expectEqual(api.notices(of: api.rita).count { $0 == "order-bill" }, 3)
             let closed = try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#).json
-            #expect(closed["bill"]["total"].int == 792 && closed["correctionReason"].string == "Zebra")
+            #expect(closed["bill"]["total"].int == 792)
+            #expect(closed["correctionReason"].string == "Zebra")
             try await expectEqual(correct(#""price": 1, "#).code, "illegal-transition")
-            expect(try await api.client.send(.delete, "/v1/users/\(api.rita.id)").status < 300)
+            try await expectComparison(api.client.send(.delete, "/v1/users/\(api.rita.id)").status, <, 300)
             try await api.pass(seconds: 700)
             expect(try await !api.get(order, as: api.mia).text.contains("Zebra"))
         }

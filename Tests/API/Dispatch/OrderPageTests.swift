@@ -27,7 +27,7 @@ extension Browser {
         try await change()
         for (browser, feed) in zip(browsers, feeds) {
             // The feed of an unchanged page would not end.
-            try #require(try await browser.feed(of: page) != feed)
+            try await requireComparison(browser.feed(of: page), !=, feed)
             expect(try await browser.open(feed).html.contains("event: go"))
         }
     }

@@ -18,12 +18,17 @@ import Testing
         try await DispatchAPI.run { api in
             let order = try await api.order(api.service(), #", "note": "Ring twice", "minutes": 20"#).order
             let own = try await api.get(order, as: api.rita).json
-            #expect(own["code"].string?.count == 4 && own["bill"].object?["commission"] == nil)
-            #expect(own["note"].string == "Ring twice" && own["expectedMinutes"].int == 20 && own["minutes"] == .null)
-            #expect(own["associate"]["name"].string == "Name of alan" && own["associate"]["rating"] == .null)
+            #expect(own["code"].string?.count == 4)
+            #expect(own["bill"].object?["commission"] == nil)
+            #expect(own["note"].string == "Ring twice")
+            #expect(own["expectedMinutes"].int == 20)
+            #expect(own["minutes"] == .null)
+            #expect(own["associate"]["name"].string == "Name of alan")
+            #expect(own["associate"]["rating"] == .null)
             for user in [api.alan, api.mia] {
                 let seen = try await api.get(order, as: user).json
-                #expect(seen.object?["code"] == nil && seen["bill"]["commission"].int == 300)
+                #expect(seen.object?["code"] == nil)
+                #expect(seen["bill"]["commission"].int == 300)
             }
             try await expectEqual(api.client.send(.get, order).status, 404)
 
@@ -37,16 +42,17 @@ import Testing
 
             let arrived = try await api.post(order + "/arrive", as: api.alan, key: "once")
             let replayed = try await api.post(order + "/arrive", as: api.alan, key: "once")
-            #expect(
-                arrived.status == 200 && replayed.text == arrived.text
-                    && replayed.headers[.idempotentReplayed] == "true"
-            )
+            #expect(arrived.status == 200)
+            #expect(replayed.text == arrived.text)
+            #expect(replayed.headers[.idempotentReplayed] == "true")
             for _ in 0..<5 {
                 let wrong = try await api.post(order + "/start", as: api.alan, #"{"code": "12345"}"#)
-                #expect(wrong.status == 422 && wrong.code == "wrong-code")
+                #expect(wrong.status == 422)
+                #expect(wrong.code == "wrong-code")
             }
             let locked = try await api.post(order + "/start", as: api.alan, api.code(of: order))
-            #expect(locked.status == 429 && locked.headers[.retryAfter] == "60")
+            #expect(locked.status == 429)
+            #expect(locked.headers[.retryAfter] == "60")
             try await expectEqual(api.list("actorId", order + "/history", as: api.mia), [api.alan.id, api.alan.id])
         }
     }
@@ -103,7 +109,7 @@ import Testing
         try await server.test { client async throws in
             let api = try await DispatchAPI(server, client)
             let body = #"{"url": "https://example.org/hook"\#(members)}"#
-            try #require(try await api.post(api.organization + "/webhooks", as: api.mia, body).status == 201)
+            try await requireComparison(api.post(api.organization + "/webhooks", as: api.mia, body).status, ==, 201)
             try await script(api, receiver)
         }
     }
@@ -149,7 +155,7 @@ import Testing
             #expect(dead?.count == 1)
             _ = try await database.transact { $0.delete(preferences) }
             let job = try #require(dead?.first?["id"].string)
-            expect(try await api.client.send(.post, "/v1/jobs/\(job)/replay").status < 300)
+            try await expectComparison(api.client.send(.post, "/v1/jobs/\(job)/replay").status, <, 300)
             try await expectEqual(api.notices(of: api.rita), ["order-accepted"])
         }
     }
@@ -175,10 +181,12 @@ import Testing
             )
 
             let before = try await api.get(order, as: api.mia).json
-            expect(try await api.client.send(.delete, "/v1/users/\(api.rita.id)").status < 300)
+            try await expectComparison(api.client.send(.delete, "/v1/users/\(api.rita.id)").status, <, 300)
             try await api.pass(seconds: 700)
             let after = try await api.get(order, as: api.mia)
-            #expect(!after.text.contains("Zebra") && !after.text.contains("of rita") && after.json["place"] == .null)
+            #expect(!after.text.contains("Zebra"))
+            #expect(!after.text.contains("of rita"))
+            #expect(after.json["place"] == .null)
             for member in ["bill", "invoiceId", "associate"] { #expect(after.json[member] == before[member]) }
             let feedback = try await api.get(order + "/feedback", as: api.mia)
             #expect(feedback.json["items"].array?.map { $0["rating"].int } == [5, 4, nil])

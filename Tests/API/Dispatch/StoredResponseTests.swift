@@ -34,7 +34,8 @@ private struct Sent {
     func replays() async throws -> [String] {
         let replay = try await api.post(path, as: user, body, key: "once")
         let outcome = try await api.get(OutcomeURL.path(key), as: user)
-        #expect(replay.status < 300 && outcome.status == 200, "\(path)")
+        #expect(replay.status < 300, "\(path)")
+        #expect(outcome.status == 200, "\(path)")
         return [replay.text, outcome.text]
     }
 }

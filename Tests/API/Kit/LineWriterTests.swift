@@ -31,11 +31,13 @@ struct LineWriterTests {
         // A pipe holds 64 KiB, so a blocking writer would hang here.
         for _ in 0..<200 { write(line) }
         let taken = try read()
-        #expect(taken.count < 200 && taken.dropLast().allSatisfy { $0 == line })
+        #expect(taken.count < 200)
+        #expect(taken.dropLast().allSatisfy { $0 == line })
         write("again")
         let later = try read()
         let whole = taken.filter { $0 == line }.count
-        #expect(later.count == 2 && later[0].contains("\"lines\":\(200 - whole)"))
+        try #require(later.count == 2)
+        #expect(later[0].contains("\"lines\":\(200 - whole)"))
         #expect(later.last == "again")
     }
 
@@ -43,7 +45,8 @@ struct LineWriterTests {
     func truncatedLine() throws {
         write(String(repeating: "y", count: 100_000))
         let taken = try read()
-        #expect(taken.count == 1 && taken[0].count < 100_000)
+        try #require(taken.count == 1)
+        #expect(taken[0].count < 100_000)
         write("next")
         try expectEqual(read().last, "next")
     }

@@ -77,9 +77,8 @@ import Testing
     @Test func onlyAColourNamesAStyleSheet() async throws {
         try await TestServer().browse { browser async throws in
             let sheet = try await browser.open(PageAssets.root + "brand-c2185b.css")
-            #expect(
-                sheet.headers[.contentType] == "text/css; charset=utf-8" && sheet.html.contains("--brand: #c2185b;")
-            )
+            #expect(sheet.headers[.contentType] == "text/css; charset=utf-8")
+            #expect(sheet.html.contains("--brand: #c2185b;"))
             for name in ["brand-.css", "brand-red.css", "brand-c2185b0.css", "brand-c2185b.js"] {
                 try await expectEqual(browser.open(PageAssets.root + name).status, 404)
             }

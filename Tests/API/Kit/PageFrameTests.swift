@@ -48,7 +48,8 @@ import Testing
         #expect(view["parts"] as? [[String: String]] == [["name": "a"], ["name": "b", "note": "c"]])
         #expect(view["first"] as? [String: String] == ["name": "d"])
         #expect((view["field"] as? FormField)?.value == "f")
-        #expect(view["count"] as? Int == 2 && view["isOpen"] as? Bool == false)
+        #expect(view["count"] as? Int == 2)
+        #expect(view["isOpen"] as? Bool == false)
     }
 
     @Test func aBackslashContinuesATemplateLine() {
@@ -72,7 +73,7 @@ import Testing
             else { continue }
             let name = "\(parts[2])/\(parts[3])"
             found.insert(name)
-            #expect(BuiltInFiles.all[name] == (try String(contentsOf: folder.appending(path: path), encoding: .utf8)))
+            expectEqual(BuiltInFiles.all[name], (try String(contentsOf: folder.appending(path: path), encoding: .utf8)))
         }
         #expect(found == Set(BuiltInFiles.all.keys))
         #expect(BuiltInFiles.all["Assets/style.css"]?.hasSuffix("}\n") == true)
@@ -138,7 +139,7 @@ import Testing
         ] as [(String, String, Int64?)]
     )
     func commonAmountFormatsAreParsed(text: String, code: String, expected: Int64?) throws {
-        #expect(MoneyText.amount(text, in: try #require(Currency(code))) == expected)
+        expectEqual(MoneyText.amount(text, in: try #require(Currency(code))), expected)
     }
 
     @Test func moneyIsFormattedForDisplay() throws {

@@ -20,10 +20,14 @@ import Testing
     @Test func parsesMethodTargetAuthorizationAndLength() throws {
         let head = try head(Self.put + "abcGET ")
         let bytes = Array(Self.put.utf8)
-        #expect(head.method == .put && head.isSimple && !head.isCallerKnown)
+        #expect(head.method == .put)
+        #expect(head.isSimple)
+        #expect(!head.isCallerKnown)
         #expect(String(decoding: bytes[head.target], as: UTF8.self) == "/v1/kv/a%2Fb")
         #expect(String(decoding: bytes[head.authorization], as: UTF8.self) == "Bearer x")
-        #expect(head.end == bytes.count && head.bodyBytes == 3 && head.length == bytes.count + 3)
+        #expect(head.end == bytes.count)
+        #expect(head.bodyBytes == 3)
+        #expect(head.length == bytes.count + 3)
     }
 
     @Test func knownCallersAreRecognized() throws {
@@ -120,7 +124,9 @@ import Testing
             func value(_ range: Range<Int>) -> [String] {
                 range.isEmpty ? [] : [String(decoding: bytes[range], as: UTF8.self)]
             }
-            #expect([read.uri] == value(head.target) && next.uri == "/next" && read.isKeepAlive, "\(text)")
+            #expect([read.uri] == value(head.target), "\(text)")
+            #expect(next.uri == "/next", "\(text)")
+            #expect(read.isKeepAlive, "\(text)")
             #expect(text.hasPrefix("\(read.method) "))
             if hasBody, case .body(let body) = parts[1] {
                 #expect(Array(body.readableBytesView) == Array(bytes[head.end...]))

@@ -44,8 +44,10 @@ import Testing
             for path in [PageAssets.root + "style.css", "/docs", PageAssets.root + "style.css", "/docs"] {
                 let plain = try await Self.get(path, [:], client)
                 let small = try await Self.get(path, [.acceptEncoding: "br, gzip"], client)
-                #expect(plain.headers[.contentEncoding] == nil && small.headers[.contentEncoding] == "gzip")
-                #expect(plain.headers[.vary] == "Accept-Encoding" && small.headers[.vary] == "Accept-Encoding")
+                #expect(plain.headers[.contentEncoding] == nil)
+                #expect(small.headers[.contentEncoding] == "gzip")
+                #expect(plain.headers[.vary] == "Accept-Encoding")
+                #expect(small.headers[.vary] == "Accept-Encoding")
                 #expect(small.headers[.contentLength] == "\(small.bytes.count)")
                 #expect(small.bytes.count < plain.bytes.count / 2)
                 let isSame = Self.gunzip(small.bytes) == plain.bytes

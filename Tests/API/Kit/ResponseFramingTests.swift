@@ -39,10 +39,12 @@ import Testing
         try await TestServer().test { client async throws in
             let ada = try await client.user("ada")
             let export = try await client.send(.get, "/v1/users/me/export", as: ada)
-            #expect(export.status == 200 && export.headers[.contentLength] == "\(export.bytes.count)")
+            #expect(export.status == 200)
+            #expect(export.headers[.contentLength] == "\(export.bytes.count)")
             // The first export may appear in the second one's history.
             let head = try await client.send(.head, "/v1/users/me/export", as: ada)
-            #expect(head.bytes.isEmpty && Int(head.headers[.contentLength] ?? "") ?? 0 >= export.bytes.count)
+            #expect(head.bytes.isEmpty)
+            #expect(Int(head.headers[.contentLength] ?? "") ?? 0 >= export.bytes.count)
         }
     }
 

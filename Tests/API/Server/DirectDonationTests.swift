@@ -51,7 +51,8 @@ import Testing
             body: body
         )
         #expect(server.model.directCommits == before + 1)
-        #expect(direct.status == routed.status && direct.code == routed.code)
+        #expect(direct.status == routed.status)
+        #expect(direct.code == routed.code)
         #expect(Self.common(direct) == Self.common(routed))
         #expect(direct.headers[.idempotentReplayed] == routed.headers[.idempotentReplayed])
         #expect((direct.headers[.location] == nil) == (routed.headers[.location] == nil))
@@ -72,16 +73,20 @@ import Testing
     @Test func responsesMatchOnBothPaths() async throws {
         try await withServer { server, client, event async throws in
             let given = try await sendOnBothPaths(server, client, key: "1", body: Self.body(event, 300))
-            #expect(given.status == 201 && given.json["amount"].int == 300)
+            #expect(given.status == 201)
+            #expect(given.json["amount"].int == 300)
             let id = try #require(given.json["id"].string)
             #expect(given.headers[.location] == "/v1/donations/\(id)")
-            #expect(given.headers[.server] == "gala" && given.headers[.date]?.hasSuffix(" GMT") == true)
+            #expect(given.headers[.server] == "gala")
+            #expect(given.headers[.date]?.hasSuffix(" GMT") == true)
             try await expectEqual(client.send(.get, "/v1/donations/\(id)").json["amount"].int, 300)
             let again = try await sendOnBothPaths(server, client, key: "1", body: Self.body(event, 300))
-            #expect(again.bytes == given.bytes && again.headers[.idempotentReplayed] == "true")
+            #expect(again.bytes == given.bytes)
+            #expect(again.headers[.idempotentReplayed] == "true")
             try await expectEqual(sendOnBothPaths(server, client, key: "1", body: Self.body(event, 1)).status, 422)
             let totals = try await client.send(.get, "/v1/events/\(event)/totals").json
-            #expect(totals["raised"]["amount"].int == 600 && totals["count"].int == 2)
+            #expect(totals["raised"]["amount"].int == 600)
+            #expect(totals["count"].int == 2)
             try await expectEqual(client.send(.post, "/v1/verify", as: .admin).json["holds"], .bool(true))
         }
     }
@@ -90,10 +95,12 @@ import Testing
         try await withServer { server, client, event async throws in
             try await expectEqual(sendOnBothPaths(server, client, key: "1", body: Self.body("123456", 1)).status, 422)
             let poor = try await sendOnBothPaths(server, client, key: "2", body: Self.body(event, 1_001))
-            #expect(poor.status == 409 && poor.code == "insufficient-funds")
+            #expect(poor.status == 409)
+            #expect(poor.code == "insufficient-funds")
             _ = try await client.topUp(10_000, key: "more")
             let again = try await sendOnBothPaths(server, client, key: "2", body: Self.body(event, 1_001))
-            #expect(again.code == "insufficient-funds" && again.headers[.idempotentReplayed] == "true")
+            #expect(again.code == "insufficient-funds")
+            #expect(again.headers[.idempotentReplayed] == "true")
             try await expectEqual(client.send(.post, "/v1/events/\(event)/close", as: .organizer).status, 200)
             try await expectEqual(
                 sendOnBothPaths(server, client, key: "3", body: Self.body(event, 1)).code,
@@ -110,7 +117,8 @@ import Testing
         try await withServer { server, client, event async throws in
             server.model.failures = odds
             let failed = try await sendOnBothPaths(server, client, key: "1", body: Self.body(event, 4))
-            #expect(failed.status == status && failed.code == code)
+            #expect(failed.status == status)
+            #expect(failed.code == code)
             server.model.failures = .none
             if let place = failed.headers[.location] {
                 try await expectEqual(client.send(.get, place).json["status"].string, "absent")

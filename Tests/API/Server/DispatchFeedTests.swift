@@ -67,7 +67,8 @@ extension RawConnection.Conversation {
             try await api.post(order + "/start", as: api.alan, api.code(of: order))
             try await OrderFeed.with(order, as: api.alan, after: "1", api) { feed async throws in
                 let arrived = try await feed.next("order")
-                #expect(arrived["status"].string == "arrived" && arrived["startedAt"] == .null)
+                #expect(arrived["status"].string == "arrived")
+                #expect(arrived["startedAt"] == .null)
                 try await expectEqual(feed.next("order"), api.get(order, as: api.alan).json)
                 try api.move(api.rita, to: 0)
                 try await expectEqual(feed.next("position")["userId"].string, api.rita.id)
@@ -76,7 +77,8 @@ extension RawConnection.Conversation {
                 try await expectNil(feed.next())
             }
             let over = try await api.get(order + "/feed", as: api.rita)
-            #expect(over.status == 410 && over.code == "order-over")
+            #expect(over.status == 410)
+            #expect(over.code == "order-over")
         }
     }
 

@@ -28,7 +28,11 @@ import Testing
         try await api.pass(seconds: 2)
         let now = api.server.platform.positions.now
         let body = #"{"latitude": \#(latitude), "longitude": 8, "accuracyMeters": 5, "at": "\#(now)"}"#
-        try #require(try await api.client.send(.put, "/v1/users/me/position", as: user, body: body).status == 204)
+        try await requireComparison(
+            api.client.send(.put, "/v1/users/me/position", as: user, body: body).status,
+            ==,
+            204
+        )
     }
 
     private func allot(_ api: DispatchAPI, to bea: TestUser) async throws -> String {
@@ -93,7 +97,8 @@ import Testing
 
             // Step 11: the order has its end and duration, and tracking is over.
             let ended = try await feed.next("order")
-            #expect(ended["outcome"].string == "completed" && ended["minutes"].int == 20, "step 11")
+            #expect(ended["outcome"].string == "completed", "step 11")
+            #expect(ended["minutes"].int == 20, "step 11")
             try await expectNil(feed.next(), "step 11")
         }
     }
@@ -113,7 +118,8 @@ import Testing
 
         // Step 15: the invoice names the amount and the way it was paid.
         let invoice = try await api.get("/v1/invoices/\(paid.json["invoiceId"].string ?? "")", as: api.rita).json
-        #expect(invoice["paidBy"].string == "card" && invoice["bill"]["total"].int == 2_362, "step 15")
+        #expect(invoice["paidBy"].string == "card", "step 15")
+        #expect(invoice["bill"]["total"].int == 2_362, "step 15")
     }
 
     private func close(_ order: String, _ api: DispatchAPI, of bea: TestUser) async throws {
@@ -125,7 +131,7 @@ import Testing
         try await report("47", of: bea, api)
         try await api.request(closed["serviceId"].string ?? "", by: api.mia)
         #expect(closed["releasedAt"] != .null, "step 17")
-        expect(try await api.me(bea)["offer"] != .null, "step 17")
+        try await expectComparison(api.me(bea)["offer"], !=, .null, "step 17")
 
         // Step 18: both parties are notified, and asked for feedback.
         for user in [api.rita, bea] { expect(try await api.notices(of: user).contains("order-closed"), "step 18") }

@@ -27,7 +27,9 @@ import Testing
             var revisions: Set<Int64> = []
             for call in calls { revisions.insert(try await client.next(on: call).revision) }
             let found = try await client.call("KV/Range", .key("a"))
-            #expect(revisions.count == 250 && found.list(2)[0][4] == 250 && found.revision == revisions.max())
+            #expect(revisions.count == 250)
+            #expect(found.list(2)[0][4] == 250)
+            #expect(found.revision == revisions.max())
         }
     }
 
@@ -94,10 +96,12 @@ import Testing
                     try await client.awaitFirstBytes(on: range)
                     let deletion = try await client.call("KV/DeleteRange", .key("k20", "l"))
                     try await client.call("KV/Compact", Answer().with(1, "revision", integer: deletion.revision))
-                    expect(try await gateway.service.open("etcd").load.heldBytes < Holding.maxBytes)
+                    try await expectComparison(gateway.service.open("etcd").load.heldBytes, <, Holding.maxBytes)
                     client.write(.windowUpdate(windowSizeIncrement: 1 << 30), on: range)
                     let found = try await client.next(on: range)
-                    #expect(found.list(2).map { $0.text(1) } == keys.dropLast() && found[3] == 1 && found[4] == 14)
+                    #expect(found.list(2).map { $0.text(1) } == keys.dropLast())
+                    #expect(found[3] == 1)
+                    #expect(found[4] == 14)
                     expect(found.list(2).allSatisfy { $0.text(5) == value })
                     try await expectNil(client.end(of: range))
                 }
@@ -118,7 +122,8 @@ import Testing
             // The next page, one after a page from another node, an earlier one, and the last one.
             for number in [2, 6, 1, 7] {
                 let found = try await page(after: number, at: revision)
-                #expect(found[4] == 9 - number && (found[3] == 1) == (number < 7))
+                #expect(found[4] == 9 - number)
+                #expect((found[3] == 1) == (number < 7))
             }
             try await expectEqual(page(after: 3, at: 0)[4], 5)
         }
@@ -137,7 +142,8 @@ import Testing
             for stale in [0, created, -1, .max] {
                 let failed = try await update(from: stale)
                 let record = try #require(failed.list(3).first?.list(1).first?.list(2).first)
-                #expect(failed[2] == 0 && failed.revision == modified)
+                #expect(failed[2] == 0)
+                #expect(failed.revision == modified)
                 #expect([record[2], record[3], record[4]] == [created, modified, 2])
             }
         }
@@ -164,7 +170,8 @@ import Testing
             ]
             for fields in expected {
                 let response = try await client.next(on: stream)
-                #expect((2...5).map { response[$0] } == fields && response.list(1).count == 1)
+                #expect((2...5).map { response[$0] } == fields)
+                #expect(response.list(1).count == 1)
             }
             for key in ["a", "b"] { try await client.call("KV/Put", .key(key)) }
             try await expectEqual(client.next(on: stream)[2], 1)
@@ -195,7 +202,8 @@ import Testing
             var responses = [try await client.next(on: stream)]
             while responses.last?[2] != -1 { responses.append(try await client.next(on: stream)) }
             let events = responses.flatMap { $0.list(11) }
-            #expect(events.map { $0.list(2)[0][3] } == revisions && responses.last?.revision == revisions.last)
+            #expect(events.map { $0.list(2)[0][3] } == revisions)
+            #expect(responses.last?.revision == revisions.last)
             #expect(events.flatMap { $0.list(3) }.map { $0[3] } == revisions.dropLast())
             #expect(responses.count < 10)
         }
@@ -226,7 +234,8 @@ import Testing
                 _ = try await client.next(on: stream)
                 for flag in flags {
                     let response = try await client.next(on: stream)
-                    #expect(response[7] == flag && response.list(11).count == 2 / flags.count)
+                    #expect(response[7] == flag)
+                    #expect(response.list(11).count == 2 / flags.count)
                 }
             }
         }

@@ -52,9 +52,11 @@ import Testing
             let atomic = Answer.transaction([Answer().with(3, "request_delete_range", message: .key("k", "l"))])
             try await expectEqual(client.end(of: client.start("KV/Txn", atomic))?.code, .invalidArgument)
             let deletion = try await client.call("KV/DeleteRange", .key("k", "l").with(3, "prev_kv", flag: true))
-            #expect(deletion[2] == 1_001 && deletion.list(3).count { $0.text(5) == "v" } == 1_001)
+            #expect(deletion[2] == 1_001)
+            #expect(deletion.list(3).count { $0.text(5) == "v" } == 1_001)
             let left = try await client.call("KV/Range", .key("a", "z"))
-            #expect(left[4] == 1 && left.revision == deletion.revision)
+            #expect(left[4] == 1)
+            #expect(left.revision == deletion.revision)
         }
     }
 

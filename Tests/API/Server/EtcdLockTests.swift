@@ -21,10 +21,10 @@ import Testing
             let released = try await client.unlock("job/mutex")
             let held = try await client.next(on: firstCall)
             expectEqual(held.text(2), "job/" + String(first, radix: 16))
-            expect(held.revision >= released)
+            expectComparison(held.revision, >=, released)
             try await expectEqual(client.next(on: client.lock(first)).text(2), held.text(2), "the holder may repeat")
             let revoked = try await client.revoke(first)
-            expect(try await client.next(on: secondCall).revision >= revoked)
+            try await expectComparison(client.next(on: secondCall).revision, >=, revoked)
         }
     }
 
@@ -39,7 +39,7 @@ import Testing
             while try await client.call("KV/Range", .key("job/", "job0"))[4] != 2 {}
             try await client.awaitWaiters(1, of: gateway)
             let released = try await client.unlock(held.text(2))
-            expect(try await client.next(on: last).revision >= released)
+            try await expectComparison(client.next(on: last).revision, >=, released)
         }
     }
 

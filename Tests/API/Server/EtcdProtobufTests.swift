@@ -1,6 +1,7 @@
 import NIOCore
 import NIOHPACK
 import Raft
+import TestAssertions
 import Testing
 
 @testable import EtcdGateway
@@ -19,7 +20,7 @@ import Testing
         for bits in 0..<64 {
             for value: Int64 in [1 << bits, 1 << bits &- 1] {
                 let body = Self.body(Answer().with(64, "a", integer: value).encoded)
-                #expect(try body.read { try $0.integer(64, "a") } == value)
+                try expectEqual(body.read { try $0.integer(64, "a") }, value)
             }
         }
     }
@@ -27,7 +28,8 @@ import Testing
     @Test func readsPackedAndRepeatedFields() throws {
         for filters: [UInt8] in [[0x2A, 2, 0, 1], [0x28, 0, 0x28, 1]] {
             let request = try Self.body(filters + [0x38, 4, 0x38, 5]).read { try WatchRequest(&$0) }
-            #expect(request.filters == [.noPuts, .noDeletions] && request.id == 5)
+            #expect(request.filters == [.noPuts, .noDeletions])
+            #expect(request.id == 5)
         }
     }
 
@@ -78,8 +80,8 @@ import Testing
     }
 
     @Test func readsTimeoutsAndEscapesErrors() throws {
-        #expect(try GRPC.timeout("4999871u") == .microseconds(4_999_871))
-        #expect(try GRPC.timeout("99999999H") == .hours(24 * 365))
+        try expectEqual(GRPC.timeout("4999871u"), .microseconds(4_999_871))
+        try expectEqual(GRPC.timeout("99999999H"), .hours(24 * 365))
         for text in ["", "S", "5", "-5S", "123456789S"] { #expect(throws: EtcdError.self) { try GRPC.timeout(text) } }
         #expect(GRPC.trailers(EtcdError(.internal, "5 % é\n"))["grpc-message"] == ["5 %25 %C3%A9%0A"])
     }

@@ -75,7 +75,8 @@ import Testing
             ]
             for (number, request) in requests.enumerated() {
                 let received = try await both.receive([request])
-                #expect(received[0].hasPrefix("HTTP/1.1 ") && received[0] == received[1])
+                #expect(received[0].hasPrefix("HTTP/1.1 "))
+                #expect(received[0] == received[1])
                 #expect(both.direct.store.directRequests == min(number + 1, 6))
             }
             #expect(both.direct.backend.directCommits == 1)
@@ -86,7 +87,8 @@ import Testing
             for error in errors {
                 for server in [both.direct, both.routed] { server.store.fail(with: error) }
                 let received = try await both.receive([Self.request("PUT /v1/kv/a%20b", body: "1")])
-                #expect(received[0].hasPrefix("HTTP/1.1 ") && received[0] == received[1])
+                #expect(received[0].hasPrefix("HTTP/1.1 "))
+                #expect(received[0] == received[1])
             }
         }
     }

@@ -4,6 +4,7 @@ import HTTPTypes
 import HummingbirdTesting
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -38,7 +39,7 @@ import Testing
                 _ = try await client.send(.put, member, as: olga, body: #"{"role": "member"}"#)
                 #expect(try await connection.receive(until: "\r\n0\r\n\r\n").hasSuffix("\r\n0\r\n\r\n"))
             }
-            #expect(try await client.send(.get, "/v1/organizations/\(id)/dashboard", as: max).status == 403)
+            try await expectEqual(client.send(.get, "/v1/organizations/\(id)/dashboard", as: max).status, 403)
         }
     }
 
@@ -104,7 +105,7 @@ import Testing
                 let credentials = "Authorization: \(olga.authorization)\r\nCookie: gala=\(browser.session ?? "")"
                 try await connection.send("GET \(path) HTTP/1.1\r\nHost: a\r\n\(credentials)\r\n\r\n")
                 try await connection.receiveSome()
-                #expect(try await client.send(.delete, "/v1/users/\(olga.id)/sessions").status == 204)
+                try await expectEqual(client.send(.delete, "/v1/users/\(olga.id)/sessions").status, 204)
                 let response = try await connection.receive(until: "\r\n0\r\n\r\n")
                 #expect(response.hasPrefix("HTTP/1.1 200") && response.hasSuffix("\r\n0\r\n\r\n"))
             }
@@ -146,8 +147,10 @@ import Testing
             }
             #expect(live.map(\.text) == ["one", "two"])
             let id = try #require(live.first?.id)
-            #expect(try await events(scene.jo, after: id).map(\.id) == [live.last?.id])
-            #expect(try await events(scene.gil, after: id).map(\.text) == ["secret", "two"])
+            let resumed = try await events(scene.jo, after: id)
+            #expect(resumed.map(\.id) == [live.last?.id])
+            let internalToo = try await events(scene.gil, after: id)
+            #expect(internalToo.map(\.text) == ["secret", "two"])
         }
     }
 }

@@ -24,11 +24,13 @@ import Testing
             try await scene.server.readRevocations()
             let direct = backend.directCommits
             let written = try await scene.send("PUT /kv/a%2F/%FF 1", as: key)
-            #expect(written.status == 204 && backend.directCommits == direct + 1)
+            #expect(written.status == 204)
+            #expect(backend.directCommits == direct + 1)
             // An explicit request id bypasses the fast path.
             for headers in [[:], [.requestID: "named"]] as [HTTPFields] {
                 let read = try await scene.send("GET /kv/a//%FF", as: reader, headers)
-                #expect(read.text == "1" && read.headers[.eTag] == written.headers[.eTag])
+                #expect(read.text == "1")
+                #expect(read.headers[.eTag] == written.headers[.eTag])
             }
             try await expectEqual(scene.send("PUT /kv/a//%FF 2", as: key, [.ifNoneMatch: "*"]).status, 412)
             try await expectEqual(scene.send("PUT /kv/a/1?lease=1 2", as: key).code, "lease-not-found")
@@ -72,14 +74,16 @@ import Testing
                 return try await connection.receive(until: "\r\n0\r\n\r\n")
             }
             #expect(stream.contains("id: \(cursor)\n") && stream.contains("event: error\ndata: "))
-            #expect(stream.matches(of: /"key":"([^"]*)"/).map(\.1) == ["a/seen"] && stream.contains("unauthenticated"))
+            #expect(stream.matches(of: /"key":"([^"]*)"/).map(\.1) == ["a/seen"])
+            #expect(stream.contains("unauthenticated"))
         }
     }
 
     @Test func aStalledWatcherHoldsUpNoOther() async throws {
         try await Self.withStalledWatcher(transferSeconds: 600) { scene, view, cursor, written, _ in
             let seen = try await Self.commits(after: cursor, count: written.count, scene)
-            #expect(seen == written && view.load.waiters > 0)
+            #expect(seen == written)
+            #expect(view.load.waiters > 0)
         }
     }
 
@@ -105,7 +109,8 @@ import Testing
             let seen = Self.timestamps(of: events)
             let last = events.last?.firstMatch(of: /id: (\S+)/).map { String($0.1) } ?? cursor
             let rest = try await Self.commits(after: last, count: written.count - seen.count, scene)
-            #expect(!rest.isEmpty && seen + rest == written)
+            #expect(!rest.isEmpty)
+            #expect(seen + rest == written)
         }
     }
 

@@ -40,11 +40,14 @@ import Testing
 
             try await expectEqual(report().status, 204)
             let limited = try await report("1")
-            #expect(limited.status == 429 && limited.code == "rate-limited" && limited.headers[.retryAfter] == "1")
+            #expect(limited.status == 429)
+            #expect(limited.code == "rate-limited")
+            #expect(limited.headers[.retryAfter] == "1")
             server.advance(seconds: 1)
             try await expectEqual(report("2", ago: 30).status, 204)
             let position = try #require(server.platform.positions.position(of: id))
-            #expect(position.point.description == "47.376887, -180" && position.accuracyMeters == 13)
+            #expect(position.point.description == "47.376887, -180")
+            #expect(position.accuracyMeters == 13)
             #expect(server.backend.contents == before)
         }
     }
@@ -58,7 +61,7 @@ import Testing
             #expect(export.contains(#"{"place":{"latitude":47.376887,"longitude":-180},"accuracyMeters":13,"#))
             #expect([202, 204].contains(try await client.send(.delete, "/v1/users/\(ada.id)").status))
             try await server.platform.work.workers.drain()
-            #expect(server.platform.positions.position(of: try #require(UserID(ada.id))) == nil)
+            expectNil(server.platform.positions.position(of: try #require(UserID(ada.id))))
         }
     }
 }

@@ -65,7 +65,7 @@ import Testing
             let right = #"{"username": "admin", "password": "secret"}"#
             for _ in 0..<5 { try await expectEqual(client.post("/v1/sessions", wrong, from: Self.ada).status, 401) }
             try await expectEqual(client.post("/v1/sessions", right, from: Self.ada).status, 429)
-            expect(try await client.post("/v1/sessions", right, from: Self.bob).status < 300)
+            try await expectComparison(client.post("/v1/sessions", right, from: Self.bob).status, <, 300)
         }
     }
 

@@ -115,7 +115,7 @@ import Testing
             try await expectEqual([mayBeImage(afterSeconds: 30), mayBeImage(afterSeconds: 3_600)], [false, true])
             for isPaused in [true, false] {
                 await platform.work.workers.setCallsPaused(isPaused)
-                expect(await platform.work.workers.effects.isOpen(platform.services.now) != isPaused)
+                await expectComparison(platform.work.workers.effects.isOpen(platform.services.now), !=, isPaused)
             }
         }
     }

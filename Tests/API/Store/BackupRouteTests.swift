@@ -84,7 +84,8 @@ import Testing
             let refresh = #"{"refreshToken": "\#(backup.user.refreshToken)"}"#
             try await expectEqual(client.send(.post, "/v1/sessions/refresh", body: refresh).status, 401)
             let effects = try await server.platform.effects.setting().record
-            #expect(effects.mode == .hold && server.platform.effects.isCopy(effects))
+            #expect(effects.mode == .hold)
+            #expect(server.platform.effects.isCopy(effects))
         }
     }
 
@@ -207,7 +208,8 @@ import Testing
             try await expectEqual(check()?["status"].string, "ok")
             server.backend.advance(by: .seconds(2 * 3_600))
             let old = try await check()
-            #expect(old?["status"].string == "warning" && old?["detail"].string?.contains("48 hours ago") == true)
+            #expect(old?["status"].string == "warning")
+            #expect(old?["detail"].string?.contains("48 hours ago") == true)
         }
     }
 

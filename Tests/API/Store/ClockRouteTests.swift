@@ -1,5 +1,6 @@
 import Domain
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import APIPlatform
@@ -27,7 +28,8 @@ import Testing
         #expect(check([0, -600_000, 0]).detail.contains("node 2 is 10 min behind"))
         #expect(check([3_600_000, 3_600_000, 3_600_000]).detail.hasPrefix("cluster time is 60 min behind"))
         let ahead = check([-700 * Self.day, -700 * Self.day, -700 * Self.day])
-        #expect(ahead.status == .warning && ahead.detail.contains("cannot go back"))
+        #expect(ahead.status == .warning)
+        #expect(ahead.detail.contains("cannot go back"))
     }
 
     @Test func aDateHoldsInEveryTimeZone() throws {
@@ -36,6 +38,6 @@ import Testing
         let hour: UInt64 = 3_600_000
         #expect(span.lowerBound == noon - 26 * hour)
         #expect(span.upperBound == noon + 24 * hour)
-        #expect(ClockRoutes.span(of: try #require(CalendarDate("0001-01-01"))) == 0...0)
+        expectEqual(ClockRoutes.span(of: try #require(CalendarDate("0001-01-01"))), 0...0)
     }
 }

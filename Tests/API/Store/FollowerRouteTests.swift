@@ -49,7 +49,8 @@ import Testing
             var page = try BackupChangesPage(try await client.send(.get, path).bytes)
             var contents: [BackupRow.Content] = []
             while let row = try page.rows.next() { contents.append(row.content) }
-            #expect(contents == [.bytes([1]), .deleted] && page.next == nil)
+            #expect(contents == [.bytes([1]), .deleted])
+            #expect(page.next == nil)
             for query in ["after=\(checkpoint)&at=\(cursor)", "at=\(cursor)", "after=1&at=\(cursor)&from=02&upTo=01"] {
                 try await expectEqual(client.send(.get, "/v1/backup/changes?\(query)").status, 422)
             }

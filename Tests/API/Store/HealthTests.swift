@@ -96,12 +96,14 @@ import Testing
                 try await expectEqual(join(bad, key: "c").status, 422)
             }
             let tickets = server.cluster.state.withLockedValue { $0.tickets }
-            #expect(tickets.count == 3 && tickets[0] == tickets[1] && tickets[1] != tickets[2])
+            try #require(tickets.count == 3)
+            #expect(tickets[0] == tickets[1])
+            #expect(tickets[1] != tickets[2])
             try await expectEqual(client.send(.post, "/v1/cluster/nodes/2/replace").status, 200)
             try await expectEqual(client.send(.post, "/v1/cluster/nodes/2/decommission").status, 204)
             try await expectEqual(client.send(.post, "/v1/cluster/nodes/2/recommission").status, 204)
             try await expectEqual(client.send(.post, "/v1/cluster/upgrade/finalize?lost=2,3").status, 204)
-            expect(try await client.send(.post, "/v1/cluster/upgrade/finalize?lost=2,").status >= 400)
+            try await expectComparison(client.send(.post, "/v1/cluster/upgrade/finalize?lost=2,").status, >=, 400)
             let orders = server.cluster.state.withLockedValue { $0.orders.dropFirst(3) }
             #expect(orders == ["add replacing(2)", "decommission 2", "recommission 2", "finalize without [2, 3]"])
         }

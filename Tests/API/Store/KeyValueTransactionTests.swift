@@ -27,7 +27,8 @@ import Testing
                     """
             )
             #expect(first.status == 200)
-            #expect(first.json["outcome"].string == "committed" && first.json["id"] == .null)
+            #expect(first.json["outcome"].string == "committed")
+            #expect(first.json["id"] == .null)
             #expect(first.json["timestamp"].string.flatMap { UInt64($0) } != nil)
             // Reads do not see the transaction's own writes.
             #expect(first.json["reads"].array?.map { $0["value"] } == [.null, .null])
@@ -83,8 +84,10 @@ import Testing
             try await expectEqual(client.send(.post, Self.uri, body: seed).status, 200)
             let before = server.backend.contents
             let answer = try await client.send(.post, Self.uri, body: body)
-            #expect(answer.status == 409 && answer.code == code)
-            #expect(answer.json["outcome"].string == "refused" && answer.json["key"].string == key)
+            #expect(answer.status == 409)
+            #expect(answer.code == code)
+            #expect(answer.json["outcome"].string == "refused")
+            #expect(answer.json["key"].string == key)
             #expect(server.backend.contents == before)
         }
     }
@@ -144,7 +147,8 @@ import Testing
         let server = try await TestServer()
         try await server.test { client async throws in
             let answer = try await client.send(.post, Self.uri, body: body)
-            #expect(answer.status == 422 && answer.code == "invalid")
+            #expect(answer.status == 422)
+            #expect(answer.code == "invalid")
             #expect(answer.json["errors"].array?.first?["pointer"].string == pointer)
             #expect(server.backend.contents.isEmpty)
         }
@@ -201,7 +205,8 @@ import Testing
             #expect(many.json["errors"].array?.first?["pointer"].string == "/adds")
             let body = [UInt8](repeating: UInt8(ascii: " "), count: (2 << 20) + 1)
             let whole = try await client.send(.post, Self.uri, body: body)
-            #expect(whole.status == 413 && whole.code == "body-too-large")
+            #expect(whole.status == 413)
+            #expect(whole.code == "body-too-large")
             #expect(server.backend.contents.isEmpty)
             let most = (0..<1_000).map { #"{"key": "n\#($0)", "delta": 1}"# }.joined(separator: ",")
             try await expectEqual(client.send(.post, Self.uri, body: #"{"adds": [\#(most)]}"#).status, 200)
@@ -231,10 +236,14 @@ import Testing
         try await TestServer().test { client async throws in
             let body = #"{"id": "t-1", "reads": ["n"], "adds": [{"key": "n", "delta": 5}]}"#
             let first = try await client.send(.post, Self.uri, body: body)
-            #expect(first.status == 200 && first.json["id"].string == "t-1" && first.json["reads"].array?.count == 1)
+            #expect(first.status == 200)
+            #expect(first.json["id"].string == "t-1")
+            #expect(first.json["reads"].array?.count == 1)
             let again = try await client.send(.post, Self.uri, body: body)
-            #expect(again.status == 200 && again.json["outcome"].string == "committed")
-            #expect(again.json["timestamp"] == first.json["timestamp"] && again.json["reads"] == .null)
+            #expect(again.status == 200)
+            #expect(again.json["outcome"].string == "committed")
+            #expect(again.json["timestamp"] == first.json["timestamp"])
+            #expect(again.json["reads"] == .null)
             let seen = try await client.send(.get, "/v1/kv-transactions/t-1")
             #expect(seen.json["timestamp"] == first.json["timestamp"])
             let look = try await client.send(.post, Self.uri, body: #"{"reads": ["n"]}"#)
@@ -250,7 +259,8 @@ import Testing
             try await expectEqual(client.send(.post, Self.uri, body: body).status, 200)
             let before = server.backend.contents
             let other = try await client.send(.post, Self.uri, body: body.replacing("5", with: "6"))
-            #expect(other.status == 422 && other.code == "id-reused")
+            #expect(other.status == 422)
+            #expect(other.code == "id-reused")
             #expect(other.json["errors"].array?.first?["pointer"].string == "/id")
             #expect(server.backend.contents == before)
             // An equivalent encoding counts as the same body.
@@ -267,7 +277,9 @@ import Testing
             let put = #"{"writes": [{"key": "a", "value": ""}]}"#
             try await expectEqual(client.send(.post, Self.uri, body: put).status, 200)
             let again = try await client.send(.post, Self.uri, body: body)
-            #expect(again.status == 409 && again.code == "check-failed" && again.json["key"].string == "a")
+            #expect(again.status == 409)
+            #expect(again.code == "check-failed")
+            #expect(again.json["key"].string == "a")
             try await expectEqual(client.send(.get, "/v1/kv-transactions/t").code, "check-failed")
         }
     }
@@ -278,7 +290,8 @@ import Testing
             let body = #"{"id": "t", "adds": [{"key": "n", "delta": 5}]}"#
             server.backend.failures = FailureOdds(unknownWithEffect: 1_000)
             let lost = try await client.send(.post, Self.uri, body: body)
-            #expect(lost.status == 504 && lost.code == "outcome-unknown")
+            #expect(lost.status == 504)
+            #expect(lost.code == "outcome-unknown")
             #expect(lost.json["outcome"].string == "unknown")
             let location = try #require(lost.headers[.location])
             server.backend.failures = .none
@@ -300,7 +313,8 @@ import Testing
                 let lost = try await client.send(.post, Self.uri, body: body)
                 server.backend.failures = .none
                 let location = try #require(lost.headers[.location])
-                #expect(lost.status == 504 && location.hasPrefix("/v1/kv-transactions/"))
+                #expect(lost.status == 504)
+                #expect(location.hasPrefix("/v1/kv-transactions/"))
                 try await expectEqual(client.send(.get, location).status, status)
             }
         }
@@ -324,7 +338,8 @@ import Testing
         try await server.test { client async throws in
             let before = server.backend.contents
             let answer = try await client.send(.post, Self.uri, body: Self.reading(count, of: "big"))
-            #expect(answer.status == 422 && answer.code == "invalid")
+            #expect(answer.status == 422)
+            #expect(answer.code == "invalid")
             #expect(answer.json["errors"].array?.first?["pointer"].string == "/reads")
             #expect(answer.json["outcome"].string == "refused")
             #expect(server.backend.contents == before)
@@ -345,12 +360,14 @@ import Testing
             try await expectEqual(client.send(.post, Self.uri, body: body).status, 422)
             // A committed transaction is replayed, even if its reads would now exceed the limit.
             let again = try await client.send(.post, Self.uri, body: earlier)
-            #expect(again.status == 200 && again.json["outcome"].string == "committed")
+            #expect(again.status == 200)
+            #expect(again.json["outcome"].string == "committed")
             server.backend.damage(Self.big, nil)
             let before = server.backend.contents
             for _ in 0..<2 {
                 let refused = try await client.send(.post, Self.uri, body: body)
-                #expect(refused.status == 422 && refused.json["outcome"].string == "refused")
+                #expect(refused.status == 422)
+                #expect(refused.json["outcome"].string == "refused")
             }
             try await expectEqual(client.send(.get, "/v1/kv-transactions/t").status, 422)
             #expect(server.backend.contents == before)
@@ -367,7 +384,8 @@ import Testing
             let before = server.backend.contents
             let body = Self.reading(1, of: "big", id)
             let refused = try await client.send(.post, Self.uri, body: body)
-            #expect(refused.status == 503 && refused.code == "overloaded")
+            #expect(refused.status == 503)
+            #expect(refused.code == "overloaded")
             #expect(server.backend.contents == before)
             server.backend.damage(Self.big, .bytes([UInt8](repeating: 7, count: 60_000)))
             try await expectEqual(client.send(.post, Self.uri, body: body).status, 200)

@@ -27,7 +27,8 @@ import Testing
             server.model.advance(by: .seconds(5))
             await server.platform.maintenance.round()
             let balance = try await client.send(.get, "/v1/wallet").json["balances"].array?.first
-            #expect(balance?["amount"].int == 5 && balance?["incoming"].int == 0)
+            #expect(balance?["amount"].int == 5)
+            #expect(balance?["incoming"].int == 0)
             try await expectEqual(client.topUp(5, "tok_late", key: "a").bytes, first.bytes)
             let settled = try await Exposition(client.send(.get, "/metrics", as: nil).text)
             #expect(settled.value("gala_top_ups_processing") == 0)
@@ -94,7 +95,8 @@ import Testing
             let topUps = TopUps(services, gateway: SandboxGateway())
             let maintenance = MaintenanceService(services, tasks: Maintenance.tasks(services, topUps: topUps))
             await maintenance.round()
-            #expect(maintenance.counts.failures == 1 && maintenance.counts.topUpsSettled == 0)
+            #expect(maintenance.counts.failures == 1)
+            #expect(maintenance.counts.topUpsSettled == 0)
             await maintenance.round()
             #expect(maintenance.counts.topUpsSettled == 1)
         }

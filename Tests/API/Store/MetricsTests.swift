@@ -27,7 +27,7 @@ import Testing
             let labels = ["route": "/v1/kv/{key}", "method": "GET"]
             #expect(families.value(seconds + "_count", labels) == 3)
             #expect(families.value(seconds + "_bucket", labels.merging(["le": "+Inf"]) { $1 }) == 3)
-            expect(try #require(families.value(seconds + "_sum", labels)) > 0)
+            try expectComparison(#require(families.value(seconds + "_sum", labels)), >, 0)
         }
     }
 

@@ -18,7 +18,8 @@ import Testing
             let tag = try #require(created.headers[.eTag])
             #expect(created.status == 201)
             let exists = try await scene.send("PUT /kv/a//b%FF/ x", [.ifNoneMatch: "*"])
-            #expect(exists.status == 412 && exists.headers[.eTag] == tag)
+            #expect(exists.status == 412)
+            #expect(exists.headers[.eTag] == tag)
             try await expectEqual(scene.send("PUT /kv/a//b%FF/ new", [.ifMatch: tag]).status, 204)
             try await expectEqual(scene.send("DELETE /kv/a//b%FF/", [.ifMatch: tag]).status, 412)
             try await expectEqual(scene.send("GET /kv/a//b%FF/?at=\(tag.filter(\.isNumber))").text, "old")
@@ -42,19 +43,23 @@ import Testing
             let writes = ["a", "b", "c", "d"].map { #"{"key": "\#($0)", "value": "MQ=="}"# }.joined(separator: ",")
             let at = try #require(try await send(#""writes": [\#(writes)]"#)["timestamp"].string)
             let first = try await get("?start=b&reverse&keysOnly=true&limit=2")
-            #expect(Self.keys(first) == ["d", "c"] && (first.json["items"][0]["value"] == .null) == (list != "/v1/kv"))
+            #expect(Self.keys(first) == ["d", "c"])
+            #expect((first.json["items"][0]["value"] == .null) == (list != "/v1/kv"))
             #expect(first.json["items"][0]["valueBytes"].int == (list == "/v1/kv" ? nil : 1))
             let deleted = try await send(
                 #""ranges": [{"prefix": "", "limit": 1}], "writes": [{"end": "c", "delete": true}]"#
             )
-            #expect(deleted["deleted"][0].int == 2 && deleted["ranges"][0]["more"] == .bool(true))
+            #expect(deleted["deleted"][0].int == 2)
+            #expect(deleted["ranges"][0]["more"] == .bool(true))
             let second = try await get("?start=b&reverse&cursor=\(first.json["nextCursor"].string ?? "")")
-            #expect(Self.keys(second) == ["b"] && second.json["nextCursor"] == .null)
+            #expect(Self.keys(second) == ["b"])
+            #expect(second.json["nextCursor"] == .null)
             try await expectEqual(Self.keys(get("?end=d")), ["c"])
             try await expectEqual(Self.keys(get("?end=d&at=\(at)")), ["a", "b", "c"])
             try await expectEqual(get("/a?at=\(at)").text, "1")
             let changed = try await send(#""checks": [{"prefix": "", "unchangedSince": "\#(at)"}]"#)
-            #expect(changed["code"].string == "check-failed" && changed["key"].string == "a")
+            #expect(changed["code"].string == "check-failed")
+            #expect(changed["key"].string == "a")
             scene.server.backend.forget(before: try await scene.server.backend.timestamp(patience: .zero))
             for query in ["?at=\(at)", "/a?at=\(at)"] { try await expectEqual(get(query).code, "snapshot-too-old") }
             scene.server.backend.level = 4
@@ -109,7 +114,8 @@ import Testing
             let next = try await scene.send("GET /watch?waitSeconds=0&cursor=\(page["nextCursor"].string ?? "")")
             #expect(next.json["items"].array == [])
             let foreign = try await scene.client.send(.get, "/v1/namespaces/other/watch?cursor=\(cursor)")
-            #expect(foreign.status == 410 && foreign.code == "cursor-expired")
+            #expect(foreign.status == 410)
+            #expect(foreign.code == "cursor-expired")
             try await expectEqual(scene.send("POST /leases/\(lease)/renewals").code, "lease-not-found")
         }
     }
@@ -123,7 +129,9 @@ import Testing
             for (stays, waiters) in [(false, 0), (true, 1)] {
                 let refused = try await scene.send(#"POST /locks/a/b {"lease": "\#(second)", "stayQueued": \#(stays)}"#)
                 let lock = try await scene.send("GET /locks/a%2Fb").json
-                #expect(refused.code == "lock-held" && lock["waiters"].int == waiters && lock["value"].string == "MQ==")
+                #expect(refused.code == "lock-held")
+                #expect(lock["waiters"].int == waiters)
+                #expect(lock["value"].string == "MQ==")
             }
             for _ in 0..<2 { try await expectEqual(scene.send("DELETE /locks/a/b?token=\(token)").status, 204) }
             try await expectEqual(scene.send("GET /locks").json["items"][0]["lease"].string, second)
@@ -184,7 +192,11 @@ import Testing
             try await expectEqual(scene.client.send(.put, "/v1/kv/a?ttlSeconds=1", body: "1").status, 422)
             #expect(scene.server.backend.contents == before)
             for start in ["GET /kv?", "GET /kv/c?", "PUT /kv/c?", "GET /watch?waitSeconds=0&"] {
-                expect(try await scene.send(start + "_=1&t=1&ts=1&rnd=1&nocache&cacheBuster=1&1799").status < 300)
+                try await expectComparison(
+                    scene.send(start + "_=1&t=1&ts=1&rnd=1&nocache&cacheBuster=1&1799").status,
+                    <,
+                    300
+                )
             }
         }
     }
@@ -217,7 +229,8 @@ import Testing
                 let response = try await scene.send(line)
                 let error = response.json["errors"][0]
                 let named = error["pointer"].string ?? error["parameter"].string
-                #expect(response.status == 422 && named == field, "\(line.prefix(90)): \(response.text)")
+                #expect(response.status == 422, "\(line.prefix(90)): \(response.text)")
+                #expect(named == field, "\(line.prefix(90)): \(response.text)")
             }
             #expect(scene.server.backend.contents == before)
         }

@@ -70,7 +70,7 @@ import Testing
                 try world.server.backend.contents.count { try KeyReader($0.key).table == .extended(31) }
             }
             try await expectEqual(evening.names(matching: "ada").count, 2)
-            expect(try words() > 0)
+            try expectComparison(words(), >, 0)
             try await expectEqual(world.client.send(.delete, "/v1/users/\(evening.ada.id)").status, 204)
             try await world.runJobs(after: .seconds(60))
             try expectEqual(words(), 0)
@@ -152,7 +152,8 @@ import Testing
             }
             try await expectEqual(pay("early").code, "attendees-missing")
             let wrong = try await answer("Beef")
-            #expect(wrong.status == 422 && wrong.text.contains("/attendees/0/answers/0/answer"))
+            #expect(wrong.status == 422)
+            #expect(wrong.text.contains("/attendees/0/answers/0/answer"))
             try await expectEqual(answer("vegan").status, 204)
             try await expectEqual(pay("late").json["tickets"].array?.first?["attendee"]["name"], .string("Zoë O’Neil"))
 
@@ -170,11 +171,12 @@ import Testing
             let (uri, ticket) = ("/v1/events/\(evening.event)", try await evening.ticket().0)
             _ = try await evening.send(.put, uri + "/ticket-questions", #"{"questions": [{"label": "Meal"}]}"#)
             let answers = #"{"answers": [{"questionId": 1, "answer": "Fish"}]}"#
-            expect(try await evening.send(.put, "/v1/tickets/\(ticket)/attendee", answers).status < 300)
+            try await expectComparison(evening.send(.put, "/v1/tickets/\(ticket)/attendee", answers).status, <, 300)
             for (questions, title) in [("", "Meal (removed)"), (#"{"label": "meal"}"#, "meal")] {
                 _ = try await evening.send(.put, uri + "/ticket-questions", #"{"questions": [\#(questions)]}"#)
                 let rows = try await evening.world.get(uri + "/guests/export").text.split(separator: "\r\n")
-                #expect(rows.first?.contains("Reservation,\(title),") == true && rows.last?.contains(",Fish,") == true)
+                #expect(rows.first?.contains("Reservation,\(title),") == true)
+                #expect(rows.last?.contains(",Fish,") == true)
             }
         }
     }
@@ -211,7 +213,8 @@ import Testing
             )
             let body = #"{"email": " Cleo@Example.org ", "name": "Cleo"}"#
             let passed = try await evening.world.post(transfer, body, as: evening.ada)
-            #expect(passed.status == 200 && !passed.text.contains("Code"), "\(passed.text)")
+            #expect(passed.status == 200, "\(passed.text)")
+            #expect(!passed.text.contains("Code"), "\(passed.text)")
             let mail = try #require(try await evening.world.mails("ticket-received", to: "cleo").first)
             #expect(mail.attachedFiles.contains { $0.isPDF })
             try await expectEqual(evening.world.notifications("ticket-passed-on", of: evening.ada).count, 1)
@@ -237,10 +240,8 @@ import Testing
             _ = try await evening.reserve(2)
             try await evening.move(to: "Town Hall")
             let mails = try await evening.world.mails("event-moved", to: "ada")
-            #expect(
-                mails.count == 1
-                    && mails.allSatisfy { $0.firstText.contains("Town Hall") && $0.attachedFiles.count == 2 }
-            )
+            #expect(mails.count == 1)
+            #expect(mails.allSatisfy { $0.firstText.contains("Town Hall") && $0.attachedFiles.count == 2 })
             for place in ["Barn", "Big Barn"] { try await evening.move(to: place) }
             try await expectEqual(evening.world.notifications("event-moved", of: evening.ada).count, 1)
             try await evening.world.runJobs(after: .seconds(601))
@@ -277,7 +278,8 @@ import Testing
             let guest = try await evening.world.browser(evening.ada)
             let held = try await guest.send(guest.open("/events/\(evening.event)").form())
             let refused = try await guest.send(held.form(), ["guest1-name": "Zoë"])
-            #expect(refused.status == 422 && refused.text.contains("Please choose one of the answers."))
+            #expect(refused.status == 422)
+            #expect(refused.text.contains("Please choose one of the answers."))
             let done = try await guest.send(refused.form(), ["guest1-answer1": "Vegan"])
             #expect(done.text.contains("You have one ticket") && done.text.contains("Zoë"), "\(done.text)")
             expect(try await staff.open("/organize/\(evening.event)/guests?q=zoe").text.contains("Vegan"))

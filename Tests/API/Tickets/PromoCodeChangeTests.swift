@@ -56,7 +56,8 @@ import Testing
                 sale.uri + "/replace",
                 #"{"code": "vip", "amountOff": 100, "maxTickets": 2}"#
             )
-            #expect(changed.json["code"].string == "VIP" && changed.json["tickets"].int == 1)
+            #expect(changed.json["code"].string == "VIP")
+            #expect(changed.json["tickets"].int == 1)
             try await expectEqual(sale.price("VIP"), "900")
             try await expectEqual(sale.price("VIP"), "promo-exhausted")
 

@@ -54,7 +54,8 @@ import Testing
             #expect(statuses == [422: 10, 429: 140])
             for code in ["WRONG", "SPRING"] {
                 let limited = try await sale.reserve(code: code, key: code, as: eva)
-                #expect(limited.status == 429 && limited.code == "rate-limited")
+                #expect(limited.status == 429)
+                #expect(limited.code == "rate-limited")
                 #expect(limited.headers[.retryAfter] == "60")
             }
             try await expectEqual(sale.reserve(code: nil, key: "none", as: eva).status, 201)
@@ -85,7 +86,8 @@ import Testing
             let form = try await browser.open("/events/\(scene.event)?places1=1").form()
             for number in 0..<10 { try await expectEqual(browser.send(form, ["code": "WRONG\(number)"]).status, 422) }
             let limited = try await browser.send(form, ["code": "WRONG"])
-            #expect(limited.status == 429 && limited.headers[.retryAfter] != nil)
+            #expect(limited.status == 429)
+            #expect(limited.headers[.retryAfter] != nil)
             #expect(limited.text.contains("Too many attempts"))
             try await expectEqual(sale.reserve(code: "WRONG", key: "a", as: eva).status, 429)
             expect(try await browser.send(form).text.contains("held for you"))

@@ -46,7 +46,8 @@ import Testing
     @Test func aTotalThatTheScriptHasShownNeedsNoReview() async throws {
         try await Self.run { scene, browser, held in
             let sums = ReadJSON(Array(try await browser.open(held.address + "/total?gift=12,50").html.utf8))
-            #expect(sums["sum"].string == "$48.50" && sums["button"].string == "Pay $48.50")
+            #expect(sums["sum"].string == "$48.50")
+            #expect(sums["button"].string == "Pay $48.50")
             _ = try await browser.send(held.form(), ["gift": "12,50", "total": sums["minorUnits"].string ?? ""])
             #expect(scene.world.sessions(at: scene.now).count == 1)
         }

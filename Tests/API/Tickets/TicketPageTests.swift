@@ -29,7 +29,8 @@ import Testing
             let pay = try held.form()
             for _ in 0..<3 {
                 let paid = try await browser.send(pay)
-                #expect(paid.address == held.address && paid.text.contains("You have two tickets"), "\(paid.text)")
+                #expect(paid.address == held.address, "\(paid.text)")
+                #expect(paid.text.contains("You have two tickets"), "\(paid.text)")
             }
             let tickets = try await browser.open("/me/tickets")
             #expect(tickets.html.matches(of: #/aria-label="Ticket code"/#).count == 2)
@@ -51,11 +52,14 @@ import Testing
             try await scene.guest(browser, cents: 100)
             let address = "/events/\(scene.event)"
             let none = try await browser.send(browser.open(address).form(), ["places1": "0"])
-            #expect(none.status == 422 && none.text.contains("Please choose at least one ticket."))
+            #expect(none.status == 422)
+            #expect(none.text.contains("Please choose at least one ticket."))
             let code = try await browser.send(none.form(), ["places1": "2", "code": "WINTER"])
-            #expect(code.status == 422 && code.text.contains("This code is not valid for these tickets."))
+            #expect(code.status == 422)
+            #expect(code.text.contains("This code is not valid for these tickets."))
             let form = try code.form()
-            #expect(form.fields["places1"] == "2" && form.fields["code"] == "WINTER")
+            #expect(form.fields["places1"] == "2")
+            #expect(form.fields["code"] == "WINTER")
             let held = try await browser.send(form, ["code": ""])
             #expect(held.text.contains("You have $1.00. Add at least $23"), "\(held.text)")
             expect(try await browser.send(held.form()).text.contains("Your wallet balance is too low"))

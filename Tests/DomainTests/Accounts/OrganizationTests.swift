@@ -1,5 +1,6 @@
 import Domain
 import KVStore
+import TestAssertions
 import Testing
 
 @Suite struct OrganizationTests {
@@ -18,11 +19,11 @@ import Testing
         let guest = try await fixture.user("gus").actor
         let made = try await fixture.organization("Clean Water", owner)
         let id = made.record.id
-        #expect(try await organizations.organization(id, guest).record == made.record)
+        try await expectEqual(organizations.organization(id, guest).record, made.record)
         let members = try await organizations.members(of: id, PageRequest(), owner)
         #expect(members.items.map(\.record.role) == [.owner])
         await expect("forbidden") { _ = try await organizations.members(of: id, PageRequest(), guest) }
-        #expect(try await organizations.memberships(of: owner.user, PageRequest()).items.count == 1)
+        try await expectEqual(organizations.memberships(of: owner.user, PageRequest()).items.count, 1)
     }
 
     @Test func onlyOwnersManageMembers() async throws {
@@ -67,11 +68,11 @@ import Testing
         let one = try await fixture.user("olga").actor
         let other = try await fixture.user("otto").actor
         let id = OrganizationID.personal(one.user)
-        #expect(try await organizations.organization(id, one).record.name == "olga")
+        try await expectEqual(organizations.organization(id, one).record.name, "olga")
         await expect("not-found") { _ = try await organizations.organization(id, other) }
         let snapshot = try await fixture.services.database.snapshot()
-        #expect(try await organizations.role(of: one.user, in: id, snapshot) == .owner)
-        #expect(try await organizations.role(of: other.user, in: id, snapshot) == nil)
+        try await expectEqual(organizations.role(of: one.user, in: id, snapshot), .owner)
+        try await expectNil(organizations.role(of: other.user, in: id, snapshot))
     }
 
     @Test func renamingRequiresTheCurrentVersion() async throws {

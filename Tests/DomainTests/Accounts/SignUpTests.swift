@@ -136,7 +136,8 @@ import Testing
 
     @Test func anEmptyStoreListsNoUsers() async throws {
         let page = try await Fixture().accounts.users(PageRequest(), Actor(user: UserID(1), roles: .admin))
-        #expect(page.items.isEmpty && page.next == nil)
+        #expect(page.items.isEmpty)
+        #expect(page.next == nil)
     }
 }
 

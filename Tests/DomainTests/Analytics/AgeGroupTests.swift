@@ -24,7 +24,8 @@ import Testing
         )
         #expect(published([.minors: 1, .from18: 24]) == ["other: 25"])
         #expect(published([.from18: 9]) == ["other: 5"])
-        #expect(published([.from18: 4]) == [] && published([:]) == [])
+        #expect(published([.from18: 4]) == [])
+        #expect(published([:]) == [])
         #expect(published([.from18: 9], minimum: 5) == ["18-29: 5"])
     }
 

@@ -75,7 +75,8 @@ import Testing
         let first = try await platform.events.list(PageRequest(limit: 1), filter)
         try await backfills.complete()
         let rest = try await platform.events.list(PageRequest(after: first.next), filter)
-        #expect((first.items + rest.items).map(\.record.id) == events && rest.next == nil)
+        #expect((first.items + rest.items).map(\.record.id) == events)
+        #expect(rest.next == nil)
     }
 
     @Test func verificationFindsMissingAndStaleEntries() async throws {

@@ -104,7 +104,8 @@ import Testing
         let text = Self.reply.replacing(";TZID=W. Europe Standard Time:20270328T033000", with: recurrenceID)
         let reply = try #require(CalendarReply.parse(text).first)
         let series = MeetingTimetable(try Self.meeting("2027-03-27T02:30", "FREQ=DAILY")).series
-        #expect(reply.uid == "meeting-7@gala" && reply.sequence == 2)
+        #expect(reply.uid == "meeting-7@gala")
+        #expect(reply.sequence == 2)
         #expect(reply.answers == [.init(address: "ada@example.org", answer: .maybe)])
         #expect(reply.occurrence?.local(in: series)?.description == "2027-03-28T02:30")
     }

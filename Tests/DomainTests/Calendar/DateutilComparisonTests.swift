@@ -33,7 +33,8 @@ import Testing
             #expect(series.first(after: earlier.instant) == later, "\(line)")
             #expect(series.last(before: later.instant) == earlier, "\(line)")
             let nextDay = earlier.local.adding(days: 1)
-            #expect(series.contains(later.local) && series.contains(nextDay) == (nextDay == later.local), "\(line)")
+            #expect(series.contains(later.local), "\(line)")
+            #expect(series.contains(nextDay) == (nextDay == later.local), "\(line)")
         }
     }
 }

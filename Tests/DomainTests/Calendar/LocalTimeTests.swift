@@ -17,7 +17,8 @@ import Testing
     @Test func zoneNamesIgnoreCase() {
         #expect(NamedTimeZone(" america/new york ")?.name == "America/New_York")
         #expect(NamedTimeZone("utc") == .utc)
-        #expect(NamedTimeZone("Asia/\u{212A}olkata") == nil && NamedTimeZone("GMT+2") == nil)
+        #expect(NamedTimeZone("Asia/\u{212A}olkata") == nil)
+        #expect(NamedTimeZone("GMT+2") == nil)
     }
 
     @Test(arguments: [

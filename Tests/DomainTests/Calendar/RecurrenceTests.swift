@@ -40,7 +40,8 @@ import Testing
         let series = try Self.series(start + "T10:00", rule)
         let days = series.occurrences().prefix(4).map { $0.local.date.description }
         #expect(days.joined(separator: " ") == start + " " + following)
-        #expect(series.summary == words && series.rule?.description == rule)
+        #expect(series.summary == words)
+        #expect(series.rule?.description == rule)
     }
 
     @Test(arguments: [
@@ -53,14 +54,16 @@ import Testing
     ])
     func rulesOfCalendarProgramsAreNormalized(written: String, stored: String, isExtended: Bool) throws {
         let rule = try #require(try Self.series("2027-01-01T10:00", written).rule)
-        #expect(rule.description == stored && rule.isExtended == isExtended)
+        #expect(rule.description == stored)
+        #expect(rule.isExtended == isExtended)
     }
 
     @Test(arguments: [("2027-01-02", 53), ("2028-01-01", 52)])
     func theLastWeeksOfAYearFollowISO8601(start: String, week: Int) throws {
         let series = try Self.series(start + "T10:00", "FREQ=YEARLY;BYWEEKNO=\(week);BYDAY=SA")
         let expected = (0..<2_000).map { series.start.adding(days: 7 * $0) }.filter { $0.date.isoWeek.week == week }
-        #expect(expected.count > 5 && series.occurrences().prefix(expected.count).map(\.local) == expected)
+        #expect(expected.count > 5)
+        #expect(series.occurrences().prefix(expected.count).map(\.local) == expected)
     }
 
     @Test func spellingDoesNotMatter() throws {

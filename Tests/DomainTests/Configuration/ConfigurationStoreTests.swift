@@ -54,15 +54,18 @@ import Testing
         let (first, second) = (Node(backend), Node(backend))
         second.settings.setLocalValues(["log.level": "warning"])
         try await first.set("log.level", "debug")
-        #expect(first.settings[.logLevel] == "debug" && second.settings[.logLevel] == "warning")
+        #expect(first.settings[.logLevel] == "debug")
+        #expect(second.settings[.logLevel] == "warning")
         try await second.follower.refresh()
         #expect(second.settings[.logLevel] == "debug")
         try await second.follower.report(as: 2)
         try await first.set("log.level", nil)
         try await first.follower.refresh()
-        #expect(first.follower.version(of: 1, askedAt: 1) == 2 && first.follower.version(of: 2, askedAt: 1) == 1)
+        #expect(first.follower.version(of: 1, askedAt: 1) == 2)
+        #expect(first.follower.version(of: 2, askedAt: 1) == 1)
         try await second.follower.refresh()
-        #expect(first.settings[.logLevel] == "info" && second.settings[.logLevel] == "warning")
+        #expect(first.settings[.logLevel] == "info")
+        #expect(second.settings[.logLevel] == "warning")
         try await expectEqual(second.store.status(of: "log.level").source, .node)
         try await expectEqual(first.breaches, [])
     }
@@ -73,7 +76,8 @@ import Testing
         let earlier = try await node.services.database.snapshot().configuration()
         try await node.set("log.level", "error")
         node.settings.apply(earlier)
-        #expect(node.settings[.logLevel] == "error" && node.settings.version == 2)
+        #expect(node.settings[.logLevel] == "error")
+        #expect(node.settings.version == 2)
     }
 
     @Test func aTagDoesNotComeBackWithTheDefault() async throws {
@@ -110,7 +114,8 @@ import Testing
             model.append(next)
             let (version, all) = try await node.store.all()
             let stored = all.filter { $0.source == .cluster }.map { ($0.setting.name, $0.value) }
-            #expect(version == model.count - 1 && Dictionary(uniqueKeysWithValues: stored) == next)
+            #expect(version == model.count - 1)
+            #expect(Dictionary(uniqueKeysWithValues: stored) == next)
         }
         try await expectEqual(node.breaches, [])
     }
@@ -165,6 +170,6 @@ import Testing
             ConfigurationKeys.change(3, of: "log.level"), ConfigurationKeys.entry(2, of: "log.level"),
         ]
         backend.damage(keys[index].bytes, nil)
-        expect(try await node.breaches != [])
+        try await expectComparison(node.breaches, !=, [])
     }
 }

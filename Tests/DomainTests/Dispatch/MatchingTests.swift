@@ -49,7 +49,8 @@ import Testing
             let request = try await world.request(service)
             try await expectEqual(declineAll(request, world), [good, first, second, recent, poor, nextBand])
             let waiting = try await world.read(request)
-            #expect(waiting.status == .searching && waiting.offers == 6)
+            #expect(waiting.status == .searching)
+            #expect(waiting.offers == 6)
             // No feedback backs these ratings.
             for (key, _) in ratings { world.model.damage(key, nil) }
         }
@@ -176,7 +177,8 @@ import Testing
             try await world.pass(seconds: 1)
             var asked: [UserID] = []
             for request in requests { if let user = try await world.asked(request) { asked.append(user) } }
-            #expect(asked.count == 3 && Set(asked).count == 3)
+            #expect(asked.count == 3)
+            #expect(Set(asked).count == 3)
         }
     }
 
@@ -293,7 +295,8 @@ import Testing
             try await expectEqual(world.refusal { try await world.decline(alan, offer) }, "illegal-transition")
             try await expectEqual(world.associates.setShift(online: false, of: alan).order?.order, order)
             let cancelled = try await world.cancel(request).request
-            #expect(cancelled.status == .cancelled && cancelled.order == order.id)
+            #expect(cancelled.status == .cancelled)
+            #expect(cancelled.order == order.id)
             try await expectEqual(world.cancel(request, by: world.mia).request, cancelled)
             try await expectEqual(world.accept(alan, offer).status, .cancelled)
             try await expectNil(world.associates.status(of: alan).order)

@@ -31,10 +31,12 @@ import Testing
         )
         var bill = prices.bill(minutes: .max)
         bill.tip = fee
-        #expect(bill.total == 2_885 * fee && bill.total <= Money.greatestAmount)
+        #expect(bill.total == 2_885 * fee)
+        #expect(bill.total <= Money.greatestAmount)
         #expect(bill.commission == 1_442 * fee / 10_000 * 9_999)
         let part = bill.portion(bill.total - 1)
-        #expect(part.total == bill.total - 1 && (bill - part).isConsistent)
+        #expect(part.total == bill.total - 1)
+        #expect((bill - part).isConsistent)
     }
 
     // MARK: Paying
@@ -65,9 +67,9 @@ import Testing
             try await expectEqual(world.refusal { try await maker.pay(order, .wallet) }, "payment-in-progress")
             try await world.pass(seconds: 10)
             let declined = try await maker.read(order.id)
-            #expect(
-                declined.status == .unpaid && declined.bill.tip == 0 && declined.billing.payment?.status == .declined
-            )
+            #expect(declined.status == .unpaid)
+            #expect(declined.bill.tip == 0)
+            #expect(declined.billing.payment?.status == .declined)
             try await expectEqual(world.books(), Self.empty)
             try await expectEqual(maker.confirmCash(order.id).status, .closed)
             try await expectEqual(world.refusal { try await maker.pay(order, BillingWorld.card(.ok)) }, "already-paid")
@@ -151,7 +153,8 @@ import Testing
             async let wallet = world.refusal { try await maker.pay(order, .wallet) }
             async let cash = world.refusal { try await maker.confirmCash(order.id) }
             let refusals = try await [card, wallet, cash].compactMap(\.self)
-            #expect(refusals.count == 2 && Set(refusals).isSubset(of: ["already-paid", "payment-in-progress"]))
+            #expect(refusals.count == 2)
+            #expect(Set(refusals).isSubset(of: ["already-paid", "payment-in-progress"]))
             try await expectEqual(world.invoices().count, 1)
         }
     }
@@ -232,7 +235,8 @@ import Testing
         try await BillingWorld.run { world in
             try await world.promo("FREE", .amount(9_000), max: 9_000, budget: 9_000)
             let order = try await world.unpaid(promo: "free")
-            #expect(order.status == .closed && order.releasedAt != nil)
+            #expect(order.status == .closed)
+            #expect(order.releasedAt != nil)
             try await expectEqual(world.invoices().map(\.paidBy), [.nothing])
             try await expectEqual(world.books(), [1_275, 0, 225, -1_500])
             try await expectEqual(world.refusal { try await world.maker.refund(order.id) }, "refund-too-large")

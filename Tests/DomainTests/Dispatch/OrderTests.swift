@@ -81,7 +81,9 @@ private struct OrderScene {
                         let own = legal.filter { $0 == .stop || ofManagers.contains($0) == (user == mia) }.map(
                             \.rawValue
                         )
-                        #expect(step != last && error.code == "illegal-transition" && error.possible == own)
+                        #expect(step != last)
+                        #expect(error.code == "illegal-transition")
+                        #expect(error.possible == own)
                     }
                     try await expectEqual(scene.read(), before)
                 }
@@ -125,8 +127,11 @@ private struct OrderScene {
             try await scene.world.pass(seconds: seconds)
             try await scene.world.cancel(scene.accepted.request)
             let order = try await scene.read()
-            #expect(order.status == (fee == 0 ? .cancelled : .unpaid) && order.bill.total == fee)
-            #expect(order.outcome == .cancelled && order.releasedAt == order.endedAt && order.list == .cancelled)
+            #expect(order.status == (fee == 0 ? .cancelled : .unpaid))
+            #expect(order.bill.total == fee)
+            #expect(order.outcome == .cancelled)
+            #expect(order.releasedAt == order.endedAt)
+            #expect(order.list == .cancelled)
             expect(try await scene.isFree())
         }
     }
@@ -163,7 +168,9 @@ private struct OrderScene {
                 try scene.world.move(scene.alan, to: 100)
             }
             let order = try await scene.after(10)
-            #expect(order.status == .unpaid && order.outcome == .noShow && order.bill.total == 500)
+            #expect(order.status == .unpaid)
+            #expect(order.outcome == .noShow)
+            #expect(order.bill.total == 500)
             expect(try await scene.isFree())
         }
     }
@@ -180,7 +187,8 @@ private struct OrderScene {
             try world.move(scene.alan, to: 4_000)
             try await expectEqual(scene.refusal(.noShow), "too-far")
             let abandoned = try await scene.after(3_600)
-            #expect(abandoned.status == .cancelled && abandoned.bill.total == 0)
+            #expect(abandoned.status == .cancelled)
+            #expect(abandoned.bill.total == 0)
             try await expectEqual(world.read(abandoned.request).status, .cancelled)
         }
     }
@@ -194,7 +202,9 @@ private struct OrderScene {
             try await scene.start()
             try await expectEqual(scene.after(595).status, .started)
             let ended = try await scene.after(5)
-            #expect(ended.status == .unpaid && ended.minutes == 10 && ended.bill.total == 1_500)
+            #expect(ended.status == .unpaid)
+            #expect(ended.minutes == 10)
+            #expect(ended.bill.total == 1_500)
             try await expectNil(scene.after(290).releasedAt)
             expect(try await !scene.isFree())
             expect(try await !isOverdue())
@@ -217,7 +227,8 @@ private struct OrderScene {
         try await OrderScene.run(terms: terms) { scene async throws in
             try await scene.start()
             let order = try await scene.after(61)
-            #expect(order.status == .unpaid && order.releasedAt == order.endedAt)
+            #expect(order.status == .unpaid)
+            #expect(order.releasedAt == order.endedAt)
         }
     }
 
@@ -226,7 +237,9 @@ private struct OrderScene {
         try await OrderScene.run(terms: terms) { scene async throws in
             try await scene.start()
             let closed = try await scene.take(.stop, by: scene.world.rita)
-            #expect(closed.status == .closed && closed.billing.invoice != nil && closed.releasedAt != nil)
+            #expect(closed.status == .closed)
+            #expect(closed.billing.invoice != nil)
+            #expect(closed.releasedAt != nil)
             try await expectEqual(scene.take(.stop, by: scene.world.rita), closed)
             // The associate is released, and no longer sees the place.
             var redacted = closed

@@ -234,7 +234,8 @@ import Testing
             let page = try await LedgerBooks(world.services).transfers(PageRequest(limit: 1_000, after: cursor))
             for transfer in page.items.map(\.record) where transfer.kind != .topUp && transfer.kind != .gatewayFee {
                 let order = try #require(expected.orders[transfer.reference])
-                #expect(transfer.state == .posted && transfer.money.currency == expected.currencies[order])
+                #expect(transfer.state == .posted)
+                #expect(transfer.money.currency == expected.currencies[order])
                 sums[order, default: [:]][name(transfer.debit), default: 0] -= Int128(transfer.money.amount)
                 sums[order, default: [:]][name(transfer.credit), default: 0] += Int128(transfer.money.amount)
             }

@@ -171,7 +171,7 @@ import Testing
                     pieces[Int.random(in: pieces.indices, using: &random)]
             }
             let result = try? await Self.read(bytes)
-            #expect(result == (try? await Self.read(bytes, size: 1_000)))
+            expectEqual(result, (try? await Self.read(bytes, size: 1_000)))
             #expect(result?.contains("undecided without a question") != true)
         }
     }

@@ -61,11 +61,15 @@ import Testing
         let first = try await database.transact { ($0.put([1], at: a), $0.put([1], at: b)) }.timestamp
         let second = try await database.transact { $0.delete(b) }.timestamp
         let part = try await database.changes(in: range, after: start, limit: 1)
-        #expect(part.entries.map(\.key) == [a, b] && part.next == first && !part.isComplete)
+        #expect(part.entries.map(\.key) == [a, b])
+        #expect(part.next == first)
+        #expect(!part.isComplete)
         let rest = try await database.changes(in: range, after: first)
-        #expect(rest.entries == [.init(key: b, timestamp: second, entry: nil)] && rest.isComplete)
+        #expect(rest.entries == [.init(key: b, timestamp: second, entry: nil)])
+        #expect(rest.isComplete)
         let all = try await database.changes(in: range, after: start)
-        #expect(all.entries.map(\.timestamp) == [first, second] && all.next > second)
+        #expect(all.entries.map(\.timestamp) == [first, second])
+        #expect(all.next > second)
         backend.forget(before: all.next)
         await #expect(throws: TransactionError.snapshotTooOld) { try await database.changes(in: range, after: start) }
     }

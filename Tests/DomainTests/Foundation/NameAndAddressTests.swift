@@ -30,7 +30,8 @@ import Testing
     ])
     func spellingsOfOneNameMatch(one: String, other: String, isMatch: Bool) {
         let (a, b) = (PersonName(one), PersonName(other))
-        #expect(a.mayBe(b) == isMatch && b.mayBe(a) == isMatch)
+        #expect(a.mayBe(b) == isMatch)
+        #expect(b.mayBe(a) == isMatch)
         if isMatch { #expect(!Set(PersonName.Comparison(a).keys).isDisjoint(with: PersonName.Comparison(b).keys)) }
     }
 

@@ -47,7 +47,8 @@ import Testing
         try await expectEqual(rebuilt.map(\.id), old.donations().map(\.id))
         let (legs, lost) = (rebuilt.flatMap(\.legs), try await old.donations().flatMap(\.legs))
         #expect(legs.map(\.transfer) == lost.map(\.transfer))
-        #expect(legs.map(\.event) == [event, other] && legs.map(\.amount) == [5_001, 300])
+        #expect(legs.map(\.event) == [event, other])
+        #expect(legs.map(\.amount) == [5_001, 300])
         try await expectEqual(rebuilt.map(\.payment), old.donations().map(\.payment))
         #expect(rebuilt.map(\.isAnonymous) == [true])
         try await expectEqual([new.raised(by: event), new.wallet(), new.balance(of: .suspense)], [5_001, 900, 0])
@@ -124,7 +125,8 @@ import Testing
         let new = try await old.restore(backup)
         try await expectEqual(new.reconcile(), [])
         let rebuilt = try await new.node.tickets.reservations.reservation(id, for: donor)
-        #expect(rebuilt.status == .paid && rebuilt.tickets?.count == 1)
+        #expect(rebuilt.status == .paid)
+        #expect(rebuilt.tickets?.count == 1)
         try await expectEqual(new.raised(by: event), 500)
         try await expectNil(new.reserve(type, at: event, by: TestPlatform.organizer))
     }
@@ -138,7 +140,8 @@ import Testing
             try await new.node.tickets.doors.verdict(on: Scan(code: code, gate: "North", nonce: "1"), by: user)
         }
         let genuine = try await verdict(code, by: TestPlatform.organizer)
-        #expect(genuine.result == .unknown && genuine.isSoldAfterBackup)
+        #expect(genuine.result == .unknown)
+        #expect(genuine.isSoldAfterBackup)
         var bytes = try #require(Base64.decodeForAddresses(code))
         bytes[bytes.count - 1] ^= 1
         expect(try await !verdict(Base64.encodeForAddresses(bytes), by: TestPlatform.organizer).isSoldAfterBackup)
@@ -155,7 +158,8 @@ import Testing
         let new = try await old.restore(backup)
         try await new.pay(new.reserve(type, at: event, by: TestPlatform.organizer), by: TestPlatform.organizer)
         let listed = try await new.reconcile()
-        #expect(listed.map(\.id) == [charge] && listed.first?.event == event)
+        #expect(listed.map(\.id) == [charge])
+        #expect(listed.first?.event == event)
         #expect(listed.first?.detail.contains("the places are no longer available") == true)
         if isAccepted { try await new.reconciliation.accept(difference: charge) }
         new.behaviors.set([.healthy, .healthy, .healthy, .responseLost])

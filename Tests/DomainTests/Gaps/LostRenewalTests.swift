@@ -46,7 +46,7 @@ import Testing
     @Test func anImageWithAnUnsentRenewalAdoptsItsCharge() async throws {
         old.behaviors.set([.healthy, .requestLost])
         try await old.pass(7 * Self.day)
-        try #require(try await old.donations().last?.status == .processing)
+        try await requireComparison(old.donations().last?.status, ==, .processing)
         let image = try await old.backUp()
         try await old.pass(30)
         try #require(old.charges == [1_000, 1_000])
@@ -96,11 +96,13 @@ import Testing
         let new = try await old.restore(backup, after: Self.day)
         try await new.releaseEffects()
         try await new.pass(6 * Self.day)
-        #expect(notices == 1 && new.charges == [1_000])
+        #expect(notices == 1)
+        #expect(new.charges == [1_000])
         try await new.pass(3 * Self.day)
         #expect(new.charges == [1_000, 1_000])
         try await new.pass(4 * Self.day)
-        #expect(notices == 1 && new.charges == [1_000, 1_000, 1_000])
+        #expect(notices == 1)
+        #expect(new.charges == [1_000, 1_000, 1_000])
         try await expectEqual(new.reconcile(), [])
     }
 
@@ -115,7 +117,8 @@ import Testing
         let (lost, rebuilt) = try await (
             old.gifts.gift(gift, for: TestPlatform.donor).record, new.gifts.gift(gift, for: TestPlatform.donor).record
         )
-        #expect(rebuilt.next == lost.next && rebuilt.gift.total.amount == 505)
+        #expect(rebuilt.next == lost.next)
+        #expect(rebuilt.gift.total.amount == 505)
     }
 
     @Test func aGiftThatBeganInTheGapGoesOn() async throws {

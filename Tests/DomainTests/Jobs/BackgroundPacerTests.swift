@@ -46,7 +46,8 @@ import Testing
     @Test func workSlowsWhileRequestsQueueAndThenRecovers() throws {
         let ends = try steps(workers: 4, slow: 1..<15).joined()
         let counts = [0.0..<1, 5..<15, 25..<26].map { period in ends.count { period.contains($0) } }
-        #expect(counts[0] > 350 && counts[2] > 350)
+        #expect(counts[0] > 350)
+        #expect(counts[2] > 350)
         #expect((35...45).contains(counts[1]))
     }
 
@@ -58,11 +59,11 @@ import Testing
     }
 
     @Test func workIsNotSlowedWithoutRequests() throws {
-        expect(try steps(workers: 1, slow: 1..<40, requestsPerSecond: 5)[0].count > 2_800)
+        try expectComparison(steps(workers: 1, slow: 1..<40, requestsPerSecond: 5)[0].count, >, 2_800)
     }
 
     @Test func aBusyStoreDoesNotSlowWorkWhileRequestsAreServedInTime() throws {
-        expect(try steps(workers: 1, slow: 1..<40, slowShare: 0)[0].count > 2_800)
+        try expectComparison(steps(workers: 1, slow: 1..<40, slowShare: 0)[0].count, >, 2_800)
     }
 
     @Test func aNodeWithoutRequestsYieldsWhileThoseOfAnotherQueue() throws {
@@ -86,12 +87,13 @@ import Testing
                 return pauses
             }
         }
-        #expect(pauses[0] >= .milliseconds(100) && pauses[1] == .zero)
+        #expect(pauses[0] >= .milliseconds(100))
+        #expect(pauses[1] == .zero)
     }
 
     @Test func aSlowNetworkIsNotMistakenForLoad() throws {
         // A fifth of the time goes to probes.
-        expect(try steps(workers: 1, slow: 0..<40)[0].count > 2_200)
+        try expectComparison(steps(workers: 1, slow: 0..<40)[0].count, >, 2_200)
     }
 
     @Test(arguments: [false, true]) func onlyYieldingCallsAreSlowedAndAllOfThemRun(yields: Bool) throws {

@@ -81,7 +81,8 @@ import Testing
         for job in found { dueQueue.remove(job.position) }
         // Jobs after the horizon are not loaded until it is due.
         let before = Instant(milliseconds: horizon.due.milliseconds - 1)
-        #expect(dueQueue.unread(at: before) == nil && dueQueue.next(after: before) == horizon.due)
+        #expect(dueQueue.unread(at: before) == nil)
+        #expect(dueQueue.next(after: before) == horizon.due)
         #expect(dueQueue.unread(at: horizon.due) == horizon)
     }
 

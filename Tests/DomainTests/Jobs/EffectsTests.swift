@@ -100,7 +100,8 @@ import Testing
         try await copy.drain(for: .seconds(10), steps: 5)
         expect(await copy.outside.mails.isEmpty)
         let setting = try await Effects(copy.services, cluster: "two").setting().record
-        #expect(setting.mode == .hold && setting.comment?.contains("one") == true)
+        #expect(setting.mode == .hold)
+        #expect(setting.comment?.contains("one") == true)
         try await Self.set(.run, copy, cluster: "two")
         try await copy.drain(for: .seconds(10), steps: 5)
         await expectEqual(copy.outside.mails.count, 1)
@@ -146,7 +147,8 @@ import Testing
         let jobs = TestJobs()
         let effects = Effects(jobs.services, cluster: "one")
         let first = try await effects.set(.hold, "Why", ifVersion: .zero, by: UserID(7))
-        #expect(first.record.comment == "Why" && first.record.changedBy == UserID(7))
+        #expect(first.record.comment == "Why")
+        #expect(first.record.changedBy == UserID(7))
         await #expect(throws: DomainError.stale) { try await effects.set(.run, nil, ifVersion: .zero, by: nil) }
         jobs.model.level = FeatureLevel(1)
         await #expect(throws: DomainError.self) { try await effects.set(.run, nil, ifVersion: first.version, by: nil) }

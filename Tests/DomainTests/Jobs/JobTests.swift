@@ -99,7 +99,8 @@ import Testing
         try await jobs.drain()
         try await expectEqual(Self.count(jobs), 39)
         let counts = await jobs.workers.counts
-        #expect(counts.done == 39 && counts.failed == 1)
+        #expect(counts.done == 39)
+        #expect(counts.failed == 1)
         #expect(counts.commits <= 6)
     }
 
@@ -136,7 +137,8 @@ import Testing
         try await jobs.drain()
         try await expectEqual(Self.count(jobs), 180)
         let counts = await jobs.workers.counts
-        #expect(counts.done == 180 && counts.failed == 1)
+        #expect(counts.done == 180)
+        #expect(counts.failed == 1)
         #expect(counts.commits <= 10)
     }
 
@@ -155,7 +157,7 @@ import Testing
         try await jobs.drain()
         try await expectEqual(Self.count(jobs), 1_400)
         // Bisecting every batch would plan each job twice.
-        expect(await planned.all.reduce(0, +) < 1_400 * 3 / 2)
+        await expectComparison(planned.all.reduce(0, +), <, 1_400 * 3 / 2)
     }
 
     @Test func theBatchLimitRecoversFromOneOversizedJob() throws {

@@ -61,7 +61,8 @@ import Testing
             try await time.sleep(.seconds(1))
         }
         #expect(planned.withLockedValue { $0 } == [16, 16, 16, 16])
-        #expect(counts.commits == 4 && counter == .counter(64))
+        #expect(counts.commits == 4)
+        #expect(counter == .counter(64))
     }
 
     @Test func oneBadJobDoesNotStopTheBatchOfAPartition() throws {
@@ -70,7 +71,8 @@ import Testing
             try await Self.schedule(Self.counts(0..<64), services)
             try await time.sleep(.milliseconds(500))
         }
-        #expect(counts.failed == 1 && counter == .counter(63))
+        #expect(counts.failed == 1)
+        #expect(counter == .counter(63))
     }
 
     @Test func splitsAndMergesNeitherLoseNorRepeatNorPauseJobs() throws {
@@ -108,7 +110,8 @@ import Testing
         let counts = try run([sharedCount], backlog: (1...40).map { Count(7, revision: $0) }) { _, _ in
             try await time.sleep(Takeover.pause)
         }
-        #expect(counts.commits == 1 && counter == .counter(40))
+        #expect(counts.commits == 1)
+        #expect(counter == .counter(40))
     }
 
     @Test func aBacklogOfCallsDrainsAtFullSpeedInSharedCommits() throws {

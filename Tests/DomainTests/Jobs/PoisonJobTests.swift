@@ -142,7 +142,8 @@ import Testing
             model.advance(by: .seconds(1))
         }
         let counts = await jobs.workers.counts
-        #expect(counts.done == 1 && counts.dead == 0)
+        #expect(counts.done == 1)
+        #expect(counts.dead == 0)
     }
 
     @Test func unrelatedCrashesDoNotDeadLetterAJob() async throws {

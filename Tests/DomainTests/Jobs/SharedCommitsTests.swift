@@ -44,7 +44,8 @@ import Testing
 
     @Test func theHomesOfAPartitionShareOneCommit() throws {
         let timestamps = try commit()
-        #expect(timestamps.count == 32 && Set(timestamps).count == 4)
+        #expect(timestamps.count == 32)
+        #expect(Set(timestamps).count == 4)
         #expect(counter == .counter(32))
     }
 
@@ -83,6 +84,7 @@ import Testing
         #expect(mailed == 40)
         let prefixes = donors.map { IssuedReceipt.keys(of: $0).bytes }
         let receipts = time.model.contents.filter { row in prefixes.contains { row.key.starts(with: $0) } }
-        #expect(receipts.count == 40 && Set(receipts.map(\.entry.version)).count <= 20)
+        #expect(receipts.count == 40)
+        #expect(Set(receipts.map(\.entry.version)).count <= 20)
     }
 }

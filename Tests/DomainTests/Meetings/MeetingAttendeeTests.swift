@@ -129,9 +129,12 @@ import Testing
             try await world.rate(4, id, as: world.berta, on: second)
             try await world.rate(2, id, as: world.carl, on: second)
             let all = try await world.meetings.feedback(on: nil, of: id, for: world.ada, PageRequest())
-            #expect(all.count == 3 && all.averageHundredths == 367 && all.page.items.map(\.rating) == [5, 4, 2])
+            #expect(all.count == 3)
+            #expect(all.averageHundredths == 367)
+            #expect(all.page.items.map(\.rating) == [5, 4, 2])
             let one = try await world.meetings.feedback(on: World.local(second), of: id, for: world.ada, PageRequest())
-            #expect(one.count == 2 && one.averageHundredths == 300)
+            #expect(one.count == 2)
+            #expect(one.averageHundredths == 300)
 
             try await world.advance(to: "2027-03-23T10:01")
             try await expectEqual(
@@ -161,7 +164,8 @@ import Testing
             var filter = MeetingFilter()
             filter.isOwn = true
             let hosted = try await world.meetings.list(filter, for: world.berta, PageRequest()).items.map(\.meeting)
-            #expect(hosted.count == 4 && hosted.allSatisfy { $0.hosts == [world.ada, world.berta] })
+            #expect(hosted.count == 4)
+            #expect(hosted.allSatisfy { $0.hosts == [world.ada, world.berta] })
         }
     }
 

@@ -153,7 +153,8 @@ import Testing
             while try await !personalData.continueErasure(of: world.ada) {}
             let held = try await world.meetings.occurrence(World.local(first), as: .user(world.berta, of: id))
                 .occurrence
-            #expect(held.agenda == nil && held.occurrence.location == nil)
+            #expect(held.agenda == nil)
+            #expect(held.occurrence.location == nil)
             try await expectEqual(world.registry[Attachments.self].files([file]), [])
         }
     }
@@ -171,7 +172,8 @@ import Testing
             #expect(refusals == ["upgrade-not-finished", "illegal-transition"])
             try await world.change(id) { $0.location = "Hall" }
             let meeting = try await world.change(id) { $0.recurrence?.end = .count(3) }
-            #expect(meeting.heldDetails == [] && meeting.changes[0].timeSequence == nil)
+            #expect(meeting.heldDetails == [])
+            #expect(meeting.changes[0].timeSequence == nil)
             try await expectEqual(world.facts().last, .changed(occurrence: nil))
         }
     }

@@ -100,7 +100,8 @@ import Testing
             try await expectEqual(world.view(id).meeting.status, .scheduled)
             try await world.advance(to: "2027-03-05T10:00")
             let ended = try await world.view(id)
-            #expect(ended.meeting.status == .ended && ended.current.startsAt == World.instant("2027-03-05T09:00"))
+            #expect(ended.meeting.status == .ended)
+            #expect(ended.current.startsAt == World.instant("2027-03-05T09:00"))
             try await expectEqual(world.refusal { try await world.take(.cancel, of: id) }, "illegal-transition")
             try await expectEqual(
                 world.refusal { try await world.change(id) { $0.name = "Late" } },
@@ -129,7 +130,9 @@ import Testing
             try await expectEqual(world.facts(), [.cancelled(occurrence: nil)])
             try await world.take(.archive, of: id)
             let archived = try await world.view(id).meeting
-            #expect(archived.status == .archived && archived.wasCancelled && archived.sequence == 1)
+            #expect(archived.status == .archived)
+            #expect(archived.wasCancelled)
+            #expect(archived.sequence == 1)
         }
     }
 
@@ -236,7 +239,8 @@ import Testing
             let refusal = try await world.refusal {
                 try await world.meetings.change(both, seen: staff.version, by: world.berta) { $0.name = "Mine" }
             }
-            #expect(staff.role == .staff && refusal == "forbidden")
+            #expect(staff.role == .staff)
+            #expect(refusal == "forbidden")
         }
     }
 }

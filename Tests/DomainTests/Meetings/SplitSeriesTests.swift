@@ -60,7 +60,8 @@ import Testing
             let caller = MeetingCaller.attendee(gus, of: ids[1])
             try await world.meetings.answer(MeetingReply(answer: .maybe), as: caller, scope: .series)
             let seen = try await world.meetings.series(as: caller).parts
-            #expect(seen.map(\.meeting.id) == [ids[1], ids[2]] && seen.allSatisfy { $0.attendee?.answer == .maybe })
+            #expect(seen.map(\.meeting.id) == [ids[1], ids[2]])
+            #expect(seen.allSatisfy { $0.attendee?.answer == .maybe })
             try await world.invite(["carl"], to: ids[0])
             try await expectEqual(world.meetings.series(as: .user(world.carl, of: ids[0])).parts.count, 1)
 
@@ -97,7 +98,8 @@ import Testing
                     $0.start = dates[3].start
                 }
             }
-            #expect(overlap == "invalid" && early == "invalid")
+            #expect(overlap == "invalid")
+            #expect(early == "invalid")
         }
     }
 

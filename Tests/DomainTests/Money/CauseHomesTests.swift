@@ -140,7 +140,8 @@ import Testing
         let then = try await database.snapshot().timestamp
         try await platform.give([(cause, 500)], from: donors[3], key: "later")
         let totals = try await platform.causes.totals(of: cause)
-        #expect(totals.raised.amount == sum + 500 && totals.count == 51)
+        #expect(totals.raised.amount == sum + 500)
+        #expect(totals.count == 51)
         try await expectEqual(platform.causes.totals(of: cause, at: then).raised.amount, sum)
         var seen: [Int64] = []
         var after: [UInt8]?
@@ -172,7 +173,8 @@ import Testing
         // More entries in one home than a single scan skips.
         for number in 0..<700 { try await platform.give([(cause, 1)], from: donors[0], key: "\(number)") }
         let page = try await platform.causes.history(of: cause, PageRequest(limit: 50), at: then).page
-        #expect(page.items.map(\.entry.money.amount) == (1...50).reversed() && page.next == nil)
+        #expect(page.items.map(\.entry.money.amount) == (1...50).reversed())
+        #expect(page.next == nil)
     }
 
     @Test func theFeedReturnsDonationsOfAllHomesOnceAndInOrder() async throws {
@@ -287,7 +289,8 @@ import Testing
             let first = try await platform.give([(cause, 3)], from: user, key: "g")
             platform.model.divide(into: 5)
             let second = try await platform.give([(cause, 3)], from: user, key: "g")
-            #expect(second.isReplay && second.ids == first.ids)
+            #expect(second.isReplay)
+            #expect(second.ids == first.ids)
         }
         try await expectEqual(platform.causes.totals(of: cause).count, 50)
         try await expectEqual(platform.breaches(), [])
@@ -325,7 +328,8 @@ import Testing
         let account = CauseAccount(cause, TestPlatform.usd)
         try await expectNil(portions(account, sum + 1))
         let all = try #require(try await portions(account, sum))
-        #expect(all.count == 12 && all.reduce(0) { $0 + $1.amount } == sum)
+        #expect(all.count == 12)
+        #expect(all.reduce(0) { $0 + $1.amount } == sum)
         try await pay(account, all)
         try await expectEqual(account.available(in: database.snapshot()), 0)
         // The only violation is this payout's dangling reference.
@@ -343,7 +347,9 @@ import Testing
         let account = CauseAccount(cause, TestPlatform.usd)
         let portions = try #require(try await portions(account, 5, from: transfer))
         let refund = account.debit(portions[0], to: .wallet(distant), as: TransferID(64), .topUp, reference: 1)
-        #expect(portions.count == 1 && refund.causeHome == transfer.causeHome && refund.causeHome != nil)
+        #expect(portions.count == 1)
+        #expect(refund.causeHome == transfer.causeHome)
+        #expect(refund.causeHome != nil)
     }
 
     @Test func aSecondWithdrawalFailsOnTheBalanceBound() async throws {
@@ -384,7 +390,8 @@ import Testing
         #expect(platform.model.contents.count { entries.contains($0.key) } == 50)
         for item in platform.model.contents where item.key[3] == Table.transfers.rawValue {
             let transfer = try Stored<Transfer>(item.entry, at: item.key).record
-            #expect(item.key == LedgerKeys.transfer(transfer.id).bytes && transfer.causeHome == nil)
+            #expect(item.key == LedgerKeys.transfer(transfer.id).bytes)
+            #expect(transfer.causeHome == nil)
         }
         platform.model.level = .newest
         try await giveAll(cause, key: "after")

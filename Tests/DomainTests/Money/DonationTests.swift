@@ -20,7 +20,8 @@ import Testing
         try await expectEqual(platform.available(), 40)
         for (cause, amount) in zip(causes, [10, 20, 30] as [Int64]) {
             let totals = try await platform.causes.totals(of: cause)
-            #expect(totals.raised.amount == amount && totals.count == 1)
+            #expect(totals.raised.amount == amount)
+            #expect(totals.count == 1)
         }
         try await expectEqual(platform.breaches(), [])
     }
@@ -67,7 +68,8 @@ import Testing
                 try await platform.give(allocations, key: "g")
                 Issue.record("\(pointer) was accepted")
             } catch let error as DomainError {
-                #expect(error.kind == .invalid && error.faults.first?.pointer == pointer)
+                #expect(error.kind == .invalid)
+                #expect(error.faults.first?.pointer == pointer)
             }
         }
         // Nothing was recorded: the key is free.
@@ -124,7 +126,8 @@ import Testing
         let ofCause = try await platform.causes.history(of: cause, PageRequest(limit: 4)).page
         #expect(ofCause.items.map(\.entry.money.amount) == [6, 5, 4, 3])
         let rest = try await platform.causes.history(of: cause, PageRequest(after: ofCause.next)).page
-        #expect(rest.items.map(\.entry.money.amount) == [2, 1] && rest.next == nil)
+        #expect(rest.items.map(\.entry.money.amount) == [2, 1])
+        #expect(rest.next == nil)
     }
 
     @Test func totalsAndHistoriesSupportHistoricalReads() async throws {
@@ -149,9 +152,11 @@ import Testing
         for number in 0..<700 { try await platform.give([(cause, 1)], key: "\(number)") }
         let one = PageRequest(limit: 1)
         let ofCause = try await platform.causes.history(of: cause, one, at: then).page
-        #expect(ofCause.items.map(\.entry.money.amount) == [10] && ofCause.next == nil)
+        #expect(ofCause.items.map(\.entry.money.amount) == [10])
+        #expect(ofCause.next == nil)
         let ofDonor = try await platform.donations.history(of: TestPlatform.donor, one, at: then)
-        #expect(ofDonor.items.map(\.record.total.amount) == [10] && ofDonor.next == nil)
+        #expect(ofDonor.items.map(\.record.total.amount) == [10])
+        #expect(ofDonor.next == nil)
     }
 
     // MARK: Visibility
@@ -166,7 +171,8 @@ import Testing
         #expect(page.items.map { $0.donor(for: viewer) } == [TestPlatform.donor, nil])
         for user in [UserID(55), TestPlatform.donor, nil] {
             let (viewer, page) = try await platform.causes.history(of: cause, for: user, PageRequest())
-            #expect(viewer == .anybody && page.items.map { $0.donor(for: viewer) } == [nil, nil])
+            #expect(viewer == .anybody)
+            #expect(page.items.map { $0.donor(for: viewer) } == [nil, nil])
         }
     }
 

@@ -33,7 +33,8 @@ import Testing
                 _ in
                 RecordedResponse(status: 200, content: [])
             }
-            #expect(closed.status == 200 && closed.isReplay == isReplay)
+            #expect(closed.status == 200)
+            #expect(closed.isReplay == isReplay)
         }
     }
 
@@ -113,7 +114,8 @@ import Testing
         #expect(first.items.map(\.record.id) == [made[4], made[3]])
         _ = try await platform.cause()
         let rest = try await platform.events.list(PageRequest(after: first.next))
-        #expect(rest.items.map(\.record.id) == [made[2], made[1], made[0]] && rest.next == nil)
+        #expect(rest.items.map(\.record.id) == [made[2], made[1], made[0]])
+        #expect(rest.next == nil)
     }
 
     @Test func anOrganizersListHasPersonalAndOrganizationEvents() async throws {
@@ -125,7 +127,8 @@ import Testing
         let page = try await platform.events.list(PageRequest(limit: 1), filter)
         #expect(page.items.map(\.record.id) == [shared])
         let rest = try await platform.events.list(PageRequest(after: page.next), filter)
-        #expect(rest.items.map(\.record.id) == [own] && rest.next == nil)
+        #expect(rest.items.map(\.record.id) == [own])
+        #expect(rest.next == nil)
         // After leaving an organization, even the event's creator no longer lists it.
         filter.organizations = [.personal(TestPlatform.organizer)]
         try await expectEqual(platform.events.list(PageRequest(), filter).items.map(\.record.id), [own])
@@ -168,10 +171,13 @@ import Testing
             _ = try await platform.events.make(draft, once: nil) { _ in RecordedResponse(status: 201, content: []) }
         }
         let first = try await platform.events.list(PageRequest(limit: 1_000))
-        #expect(first.items.count == PageRequest.usualLimit && first.next == first.places.last)
+        #expect(first.items.count == PageRequest.usualLimit)
+        #expect(first.next == first.places.last)
         let rest = try await platform.events.list(PageRequest(limit: 1_000, after: first.next))
-        #expect(rest.items.count == 30 && rest.next == nil)
+        #expect(rest.items.count == 30)
+        #expect(rest.next == nil)
         let ids = (first.items + rest.items).map(\.record.id)
-        #expect(Set(ids).count == 130 && ids == ids.sorted(by: >))
+        #expect(Set(ids).count == 130)
+        #expect(ids == ids.sorted(by: >))
     }
 }

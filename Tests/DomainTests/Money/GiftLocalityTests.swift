@@ -96,7 +96,7 @@ import Testing
         try await pay()
         // The hold, the gateway's intent, and the settlement.
         try await expectEqual(model.commitSpans(pay), [1, 1, 1])
-        expect(try await database.snapshot().feeReserves(of: cause)[.gifts, default: 0] > 0)
+        try await expectComparison(database.snapshot().feeReserves(of: cause)[.gifts, default: 0], >, 0)
         try await platform.pass(1)
         try await expectEqual(database.snapshot().feeReserves(of: cause)[.gifts], 0)
         try await expectEqual(platform.raised(by: cause), 2_000)
@@ -129,7 +129,8 @@ import Testing
         let spans = try await model.commitSpans { for _ in 0..<20 { try await give(gift, through: donations) } }
         #expect(spans == Array(repeating: 1, count: 20))
         let ids = try await platform.money.causes.history(of: cause, PageRequest()).page.items.map(\.transfer)
-        #expect(ids.count == 20 && ids.allSatisfy { Home(namedBy: $0) == Home(of: cause) })
+        #expect(ids.count == 20)
+        #expect(ids.allSatisfy { Home(namedBy: $0) == Home(of: cause) })
         // They are consecutive in the event's home, so none was chosen or skipped for its bucket.
         #expect(zip(ids, ids.dropFirst()).allSatisfy { $0.rawValue - $1.rawValue == 64 })
     }
@@ -209,7 +210,8 @@ import Testing
         let id = PayoutID(try #require(asked.ids.first))
         _ = try await payouts.decide(id, .init(.approve, by: UserID(1), isPrivileged: true))
         let paid = try await payouts.decide(id, .init(.pay, by: UserID(1), isPrivileged: true))
-        #expect(paid.status == .paid && paid.transfers.count == homes.count)
+        #expect(paid.status == .paid)
+        #expect(paid.transfers.count == homes.count)
         try await expectEqual(platform.money.breaches(), [])
     }
 
@@ -241,7 +243,8 @@ import Testing
                 .collect().map(\.id)
         }
         let ids = try await waiting()
-        #expect(ids.count == 10 && ids.count { $0.home.slice != nil } == 3)
+        #expect(ids.count == 10)
+        #expect(ids.count { $0.home.slice != nil } == 3)
         #expect(ids.allSatisfy { JobID($0.description) == $0 })
         try await JobWorkers(platform.services, handlers, .init(sleep: { _ in })).drain()
         try await expectEqual(waiting(), [])
@@ -276,7 +279,8 @@ import Testing
 
     @Test func anEntityHasItsOwnBucketInEachHomeAndSlice() {
         let homes = (0..<3_000).compactMap { Home(code: $0) }
-        #expect(homes.count == 64 * 17 && homes.allSatisfy { Home(code: $0.code) == $0 })
+        #expect(homes.count == 64 * 17)
+        #expect(homes.allSatisfy { Home(code: $0.code) == $0 })
         for origin in [Bucket(0), Bucket(0x1234), Bucket(0xFFFF)] {
             #expect(homes.allSatisfy { Home(moving: origin, to: origin.moved(to: $0)) == $0 })
         }

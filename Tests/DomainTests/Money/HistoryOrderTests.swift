@@ -33,12 +33,14 @@ import Testing
         try await settle()
         // Resuming from the cursor returns only the entries that existed before.
         let second = try await wallets.entries(of: TestPlatform.donor, PageRequest(limit: 10, after: first.next))
-        #expect(second.items.map(\.transfer) == [early] && second.next == nil)
+        #expect(second.items.map(\.transfer) == [early])
+        #expect(second.next == nil)
         // A new listing has the new entry first.
         let all = try await wallets.entries(of: TestPlatform.donor, PageRequest())
         #expect(all.items.map(\.transfer) == [late, given, early])
         #expect(all.items.map(\.at) == all.items.map(\.at).sorted(by: >))
-        #expect(all.items[0].entry.reference == late.rawValue && all.items[0].entry.money.amount == 500)
+        #expect(all.items[0].entry.reference == late.rawValue)
+        #expect(all.items[0].entry.money.amount == 500)
         let clearing = try await history(of: .platform(.gatewayClearing, Home(namedBy: late)))
         #expect(clearing.map(\.transfer) == [late, early])
         expect(try await platform.causes.transaction(late, for: TestPlatform.donor, isPrivileged: false).isGiver)

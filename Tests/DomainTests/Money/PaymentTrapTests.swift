@@ -50,7 +50,8 @@ import Testing
             try await group.waitForAll()
         }
         let totals = try await platform.causes.totals(of: cause)
-        #expect(totals.raised.amount == 3_000 && totals.count == 1_000)
+        #expect(totals.raised.amount == 3_000)
+        #expect(totals.count == 1_000)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -91,7 +92,8 @@ import Testing
         try await platform.take(100, key: "a")
         let first = try await platform.give([(cause, 7)], key: "g")
         let second = try await platform.give([(cause, 7)], key: "g")
-        #expect(first.ids == second.ids && !first.ids.isEmpty)
+        #expect(first.ids == second.ids)
+        #expect(!first.ids.isEmpty)
     }
 
     /// A key identifies the attempt, not its content.
@@ -109,7 +111,8 @@ import Testing
         platform.model.failures = FailureOdds(unknownWithEffect: 1_000)
         // The node retries by itself, and finds the record of its first attempt.
         let first = try await platform.give([(cause, 7)], key: "g")
-        #expect(first.status == 201 && !first.isReplay)
+        #expect(first.status == 201)
+        #expect(!first.isReplay)
         platform.model.failures = .none
         let outcome = try await Requests(platform.services).outcome(
             caller: TestPlatform.donor,
@@ -118,7 +121,8 @@ import Testing
         )
         #expect(outcome == .concluded(first.conclusion))
         let again = try await platform.give([(cause, 7)], key: "g")
-        #expect(again.isReplay && again.conclusion == first.conclusion)
+        #expect(again.isReplay)
+        #expect(again.conclusion == first.conclusion)
         try await expectEqual(platform.available(), 93)
     }
 
@@ -139,10 +143,12 @@ import Testing
     @Test func aRefusalIsReplayed() async throws {
         let cause = try await platform.cause()
         let first = try await platform.give([(cause, 7)], key: "g")
-        #expect(first.refusal == "insufficient-funds" && !first.isReplay)
+        #expect(first.refusal == "insufficient-funds")
+        #expect(!first.isReplay)
         try await platform.take(100, key: "a")
         let again = try await platform.give([(cause, 7)], key: "g")
-        #expect(again.isReplay && again.conclusion == first.conclusion)
+        #expect(again.isReplay)
+        #expect(again.conclusion == first.conclusion)
         try await expectEqual(platform.available(), 100)
     }
 
@@ -182,7 +188,8 @@ import Testing
         try await platform.take(1_250, TestPlatform.jpy, key: "a")
         try await platform.give([(cause, 1_250)], TestPlatform.jpy, key: "g")
         let raised = try await platform.causes.totals(of: cause).raised
-        #expect(raised == Money(1_250, TestPlatform.jpy) && raised.currency.exponent == 0)
+        #expect(raised == Money(1_250, TestPlatform.jpy))
+        #expect(raised.currency.exponent == 0)
     }
 
     @Test func moneyOfOneCurrencyDoesNotPayInAnother() async throws {

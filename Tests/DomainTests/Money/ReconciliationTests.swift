@@ -38,7 +38,8 @@ import Testing
         try await expectEqual(platform.available(), 500)
         try await expectEqual(reconcile(platform), TopUps.Reconciled())
         let again = try await platform.take(500, from: source, key: "a")
-        #expect(again.isReplay && again.conclusion == first.conclusion)
+        #expect(again.isReplay)
+        #expect(again.conclusion == first.conclusion)
         try await expectEqual(platform.available(), 500)
         try await expectEqual(platform.breaches(), [])
     }
@@ -139,13 +140,16 @@ import Testing
         for number in 1...UInt64(2 * ReconciledSince.looks) {
             let looked = try await platform.topUps.reconcile(since: since.since)
             // No time has passed, so the original request counts as still running.
-            #expect(looked.waiting == 1 && looked.oldest == old && looked.next == nil)
+            #expect(looked.waiting == 1)
+            #expect(looked.oldest == old)
+            #expect(looked.next == nil)
             since.looked(oldest: looked.oldest, id: TransferID(ended.rawValue + number))
             #expect(since.since == (number > UInt64(ReconciledSince.looks) ? old : nil))
         }
         platform.model.advance(by: .seconds(3))
         let looked = try await platform.topUps.reconcile(since: since.since)
-        #expect(looked.settled == 1 && looked.oldest == nil)
+        #expect(looked.settled == 1)
+        #expect(looked.oldest == nil)
         since.looked(oldest: looked.oldest, id: TransferID(ended.rawValue + 1_000))
         let bound = try #require(since.since)
         #expect(bound > ended)
@@ -173,7 +177,8 @@ import Testing
             looked += 1
             place = step.next
         } while place != nil && looked < 100
-        #expect(place == nil && settled == 2)
+        #expect(place == nil)
+        #expect(settled == 2)
     }
 
     @Test func anUnreadablePaymentBlocksNoOthers() async throws {
@@ -182,7 +187,8 @@ import Testing
         platform.model.damage(WalletKeys.topUp(damaged, of: TestPlatform.donor).bytes, .bytes([9]))
         platform.model.advance(by: .seconds(3))
         let looked = try await reconcile(platform)
-        #expect(looked.settled == 1 && looked.failed == 1)
+        #expect(looked.settled == 1)
+        #expect(looked.failed == 1)
         try await expectEqual(platform.available(UserID(8)), 7)
     }
 
@@ -196,7 +202,9 @@ import Testing
         platform.model.damage(LedgerKeys.hold(at: clearing, damaged).bytes, .bytes([9]))
         platform.model.advance(by: .seconds(3))
         let looked = try await platform.topUps.reconcile()
-        #expect(looked.settled == 2 && looked.failed == 1 && looked.next == nil)
+        #expect(looked.settled == 2)
+        #expect(looked.failed == 1)
+        #expect(looked.next == nil)
         #expect(looked.oldest == damaged)
         try await expectEqual(platform.available(), 6)
         try await expectEqual(platform.available(UserID(8)), 7)
@@ -212,9 +220,13 @@ import Testing
         let services = Services(database: Database(store), ids: platform.services.ids)
         let topUps = TopUps(services, gateway: SandboxGateway())
         let first = try await topUps.reconcile()
-        #expect(first.hasPassedOver && first.failed == 1 && first.next != nil)
+        #expect(first.hasPassedOver)
+        #expect(first.failed == 1)
+        #expect(first.next != nil)
         let rest = try await topUps.reconcile(from: first.next)
-        #expect(!rest.hasPassedOver && rest.failed == 0 && rest.next == nil)
+        #expect(!rest.hasPassedOver)
+        #expect(rest.failed == 0)
+        #expect(rest.next == nil)
         #expect(first.settled + rest.settled == 29)
         // Later scans must not treat the skipped home as settled.
         var since = ReconciledSince()

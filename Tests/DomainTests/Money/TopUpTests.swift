@@ -13,9 +13,11 @@ import Testing
 
     @Test func aTopUpIsCreditedOnceAndReplayed() async throws {
         let first = try await platform.take(500, key: "a")
-        #expect(first.status == 201 && !first.isReplay)
+        #expect(first.status == 201)
+        #expect(!first.isReplay)
         let again = try await platform.take(500, key: "a")
-        #expect(again.isReplay && again.conclusion == first.conclusion)
+        #expect(again.isReplay)
+        #expect(again.conclusion == first.conclusion)
         try await expectEqual(platform.available(), 500)
         try await expectEqual(platform.breaches(), [])
     }
@@ -24,7 +26,8 @@ import Testing
         let first = try await platform.take(500, from: "tok_declined", key: "a")
         #expect(first.refusal == "payment-declined")
         let again = try await platform.take(500, from: "tok_declined", key: "a")
-        #expect(again.isReplay && again.conclusion == first.conclusion)
+        #expect(again.isReplay)
+        #expect(again.conclusion == first.conclusion)
         try await expectEqual(platform.wallets.balances(of: TestPlatform.donor), [])
         try await expectEqual(platform.wallets.entries(of: TestPlatform.donor, PageRequest()).items, [])
         try await expectEqual(platform.breaches(), [])
@@ -36,7 +39,8 @@ import Testing
         #expect(first.status == 202)
         let id = TransferID(first.ids[0])
         let balance = try await platform.wallets.balances(of: TestPlatform.donor)[0]
-        #expect(balance.available.amount == 0 && balance.incoming == 500)
+        #expect(balance.available.amount == 0)
+        #expect(balance.incoming == 500)
         try await expectEqual(platform.breaches(), [])
         platform.model.advance(by: .seconds(3))
         for _ in 0..<3 {
@@ -44,7 +48,8 @@ import Testing
         }
         try await expectEqual(platform.available(), 500)
         let again = try await platform.take(500, from: source, key: "a")
-        #expect(again.isReplay && again.conclusion == first.conclusion)
+        #expect(again.isReplay)
+        #expect(again.conclusion == first.conclusion)
         try await expectEqual(platform.breaches(), [])
     }
 

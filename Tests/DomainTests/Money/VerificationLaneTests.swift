@@ -122,7 +122,8 @@ import Testing
         for key in keys { model.damage(key, .counter(1)) }
         var last = VerificationProgress()
         let report = try await Verification(Database(model)).run(at: nil, laneCount: lanes) { progress in
-            #expect(progress.keys >= last.keys && progress.percent >= last.percent)
+            #expect(progress.keys >= last.keys)
+            #expect(progress.percent >= last.percent)
             last = progress
         }
         #expect(report.breaches.map(\.rule) == keys.map { _ in "readable" })
@@ -133,7 +134,8 @@ import Testing
         let model = ModelBackend()
         for byte in UInt8.min...UInt8.max { model.damage([0x10, byte], .counter(1)) }
         let report = try await Verification(Database(model)).run()
-        #expect(report.breachCount == 256 && report.breaches.count == VerificationReport.breachesLimit)
+        #expect(report.breachCount == 256)
+        #expect(report.breaches.count == VerificationReport.breachesLimit)
     }
 
     @Test func aFailedReadIsRetriedButNotForEver() async throws {

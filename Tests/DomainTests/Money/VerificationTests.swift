@@ -53,9 +53,14 @@ import Testing
         _ = try await scene()
         let report = try await Verification(platform.services.database).run()
         #expect(report.holds)
-        #expect(report.counts.transfers == 3 && report.counts.entries == 4 && report.counts.holds == 2)
-        #expect(report.counts.donations == 1 && report.counts.topUps == 2 && report.counts.requests == 3)
-        #expect(report.sums.map(\.debits) == [130] && report.sums.map(\.pendingDebits) == [50])
+        #expect(report.counts.transfers == 3)
+        #expect(report.counts.entries == 4)
+        #expect(report.counts.holds == 2)
+        #expect(report.counts.donations == 1)
+        #expect(report.counts.topUps == 2)
+        #expect(report.counts.requests == 3)
+        #expect(report.sums.map(\.debits) == [130])
+        #expect(report.sums.map(\.pendingDebits) == [50])
     }
 
     /// A page of transfers needs more lookups than fit into one read.
@@ -64,7 +69,8 @@ import Testing
         try await platform.take(10_000, key: "a")
         for number in 0..<400 { try await platform.give([(cause, 1)], key: "g\(number)") }
         let report = try await Verification(platform.services.database).run()
-        #expect(report.holds && report.counts.donations == 400)
+        #expect(report.holds)
+        #expect(report.counts.donations == 400)
     }
 
     @Test func cancellationStopsVerification() async throws {

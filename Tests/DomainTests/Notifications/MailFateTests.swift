@@ -70,13 +70,14 @@ import Testing
         #expect(file.mediaType == "application/octet-stream")
     }
 
-    @Test func aFileThatDoesNotFitIsNamed() {
+    @Test func aFileThatDoesNotFitIsNamed() throws {
         var content = MailContent()
         content.attachments = [("film.mp4", MailAttachment.bytesLimit + 1), ("note.txt", 1)].map {
             MailAttachment(name: $0, mediaType: "a/b", bytes: Array(repeating: 0, count: $1))
         }
         content.omitLargeFiles(in: .english)
         #expect(content.attachments.map(\.name) == ["note.txt"])
-        #expect(content.paragraphs.count == 1 && content.paragraphs[0].contains("film.mp4"))
+        try #require(content.paragraphs.count == 1)
+        #expect(content.paragraphs[0].contains("film.mp4"))
     }
 }

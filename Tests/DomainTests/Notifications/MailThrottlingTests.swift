@@ -25,7 +25,8 @@ import Testing
             return await (delays, world.server.accepted, world.server.attempts)
         }
         #expect(delays.allSatisfy { $0 < .seconds(5) }, "\(delays)")
-        #expect(accepted.count == 1_010 && Set(accepted.map(\.mail.recipient)).count == 1_010)
+        #expect(accepted.count == 1_010)
+        #expect(Set(accepted.map(\.mail.recipient)).count == 1_010)
         let rate = 1_010 / (try #require(accepted.last).at / .seconds(1))
         #expect(rate > 0.8 * Double(MailingWorld.Server.perSecond))
         #expect(attempts < 1_500, "the rate comes from pacing, and not from constant retries")
@@ -48,7 +49,7 @@ import Testing
         try world.run {
             try await world.queue(invitation, 0..<100)
             try await world.waitUntilAccepted(5)
-            expect(try await world.sendReceipt(0) < .milliseconds(500))
+            try await expectComparison(world.sendReceipt(0), <, .milliseconds(500))
             try await world.waitUntilAccepted(31)
             #expect((Duration.seconds(59)...Duration.seconds(62)).contains(world.time.elapsed))
             await expectEqual(world.server.attempts, 31)

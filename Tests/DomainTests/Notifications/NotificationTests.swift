@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainAccounts
@@ -88,7 +89,7 @@ import Testing
         #expect(inbox.first?.text.contains("12.50 USD: A well for the village") == true)
         let receipts = await given.jobs.outside.messages.filter { Self.field("Gala-Notice", $0) == "donation-receipt" }
         #expect(receipts.count == 1)
-        #expect(await given.jobs.outside.mails.last?.recipient == "ada@example.org")
+        await expectEqual(given.jobs.outside.mails.last?.recipient, "ada@example.org")
         #expect(Self.field("Gala-Repeat", receipts[0]) == nil)
     }
 
@@ -105,7 +106,7 @@ import Testing
         #expect(receipts.allSatisfy { $0.text.contains("12.50 USD: A well for the village") })
         let notices = await given.jobs.outside.messages.map { Self.field("Gala-Notice", $0) }
         #expect(notices.count { $0 == "donation-receipt" } == 5)
-        #expect(await given.jobs.outside.posts.count == 5)
+        await expectEqual(given.jobs.outside.posts.count, 5)
     }
 
     @Test func onlyALostResponseDuplicatesAMailAndItKeepsItsID() async throws {
@@ -125,7 +126,7 @@ import Testing
         #expect(delivery.tries.map(\.error) == ["451 later", "no reply", nil])
         var filter = Deliveries.Filter()
         filter.user = user
-        #expect(try await jobs.notifications.deliveries.list(filter, PageRequest()).items.count == 1)
+        try await expectEqual(jobs.notifications.deliveries.list(filter, PageRequest()).items.count, 1)
         filter.status = .dead
         #expect(try await jobs.notifications.deliveries.list(filter, PageRequest()).items.isEmpty)
     }
@@ -139,7 +140,7 @@ import Testing
         try await without.drain(for: .seconds(60), steps: 6)
         #expect(await without.outside.mails.isEmpty)
         try await jobs.drain(for: .seconds(3_600), steps: 10)
-        #expect(await jobs.outside.mails.count == 2)
+        await expectEqual(jobs.outside.mails.count, 2)
     }
 
     @Test func anUnknownMailboxGetsOnlyPasswordResetsUntilTheAddressIsChanged() async throws {
@@ -152,18 +153,18 @@ import Testing
         let welcome = try #require(try await jobs.notifications.deliveries.list(.init(), PageRequest()).items.first)
         _ = try await jobs.notifications.deliveries.redeliver(welcome.id)
         try await jobs.drain()
-        #expect(await jobs.outside.mails.count == 1)
+        await expectEqual(jobs.outside.mails.count, 1)
 
         try await jobs.accounts.askForReset(of: user.record.username)
         try await jobs.drain()
-        #expect(await jobs.outside.mails.count == 2)
-        #expect(await jobs.outside.messages.last?.contains("Gala-Notice: password-reset") == true)
+        await expectEqual(jobs.outside.mails.count, 2)
+        await expectEqual(jobs.outside.messages.last?.contains("Gala-Notice: password-reset"), true)
 
         _ = try await jobs.accounts.update(user.record.id, ifVersion: user.version) { $0.email = "ada@example.com" }
         #expect(try await !inbox.preferences(of: user.record.id).isBounced)
         _ = try await jobs.notifications.deliveries.redeliver(welcome.id)
         try await jobs.drain()
-        #expect(await jobs.outside.mails.count == 3)
+        await expectEqual(jobs.outside.mails.count, 3)
     }
 
     @Test func aRefusedMailShowsItsReasonAndArrivesOnceTheServerIsRepaired() async throws {
@@ -173,9 +174,10 @@ import Testing
         try await jobs.drain()
         let deliveries = jobs.notifications.deliveries
         let waiting = try #require(try await deliveries.list(.init(), PageRequest()).items.first)
-        #expect(waiting.status == .waiting && waiting.tries.last?.error == "550 relay not permitted")
+        #expect(waiting.status == .waiting)
+        #expect(waiting.tries.last?.error == "550 relay not permitted")
         try await jobs.drain(for: .seconds(60), steps: 2)
-        #expect(try await deliveries.list(.init(), PageRequest()).items.first?.status == .delivered)
+        try await expectEqual(deliveries.list(.init(), PageRequest()).items.first?.status, .delivered)
         #expect(try await !jobs.notifications.inbox.preferences(of: user.record.id).isBounced)
     }
 
@@ -198,11 +200,11 @@ import Testing
             _ = try await inbox.change(wrong, of: given.donor, ifVersion: now.version)
         }
         let device = try await inbox.addDevice(token: "phone-1", of: given.donor)
-        #expect(try await inbox.addDevice(token: "phone-1", of: given.donor) == device)
+        try await expectEqual(inbox.addDevice(token: "phone-1", of: given.donor), device)
         try await given.jobs.drain()
         try await given.give()
         try await given.jobs.drain()
-        #expect(try await inbox.list(of: given.donor, PageRequest()).items.map(\.kind) == ["welcome"])
+        try await expectEqual(inbox.list(of: given.donor, PageRequest()).items.map(\.kind), ["welcome"])
         let bodies = await given.jobs.outside.bodies
         #expect(bodies.contains("sms +4930901820 Beleg für Ihre Spende von 12,50 USD"))
         #expect(bodies.contains("push phone-1 Beleg für Ihre Spende von 12,50 USD"))
@@ -219,7 +221,10 @@ import Testing
         try await given.jobs.drain()
         var filter = Inbox.Filter()
         filter.isUnread = true
-        #expect(try await inbox.list(of: given.donor, PageRequest(), filter).items.map(\.kind) == ["donation-receipt"])
+        try await expectEqual(
+            inbox.list(of: given.donor, PageRequest(), filter).items.map(\.kind),
+            ["donation-receipt"]
+        )
         let all = try await inbox.list(of: given.donor, PageRequest()).items
         #expect(all.map { $0.readAt != nil } == [false, true])
         await #expect(throws: DomainError.self) { try await inbox.read(upTo: first.id, by: given.organizer) }
@@ -247,7 +252,7 @@ import Testing
             _ = try await jobs.accounts.completeReset(old, passwordHash: "x")
         }
         _ = try await jobs.accounts.completeReset(new, passwordHash: "new hash")
-        #expect(try await jobs.accounts.loginCandidate(user.id).passwordHash == "new hash")
+        try await expectEqual(jobs.accounts.loginCandidate(user.id).passwordHash, "new hash")
         await #expect(throws: Accounts.resetExpired) {
             _ = try await jobs.accounts.completeReset(new, passwordHash: "x")
         }
@@ -278,7 +283,7 @@ import Testing
         await #expect(throws: Accounts.resetExpired) { try await jobs.accounts.checkReset(token) }
         try await jobs.accounts.askForReset(of: try #require(Username("nobody")))
         try await jobs.drain()
-        #expect(await jobs.outside.mails.count == 6)
+        await expectEqual(jobs.outside.mails.count, 6)
     }
 
     // MARK: Webhooks
@@ -328,7 +333,7 @@ import Testing
         try await given.change("One")
         try await given.jobs.drain(for: .seconds(10), steps: 3)
         let webhooks = given.jobs.notifications.webhooks
-        #expect(try await webhooks.webhook(webhook.id, by: given.organizer).record.status == .disabled)
+        try await expectEqual(webhooks.webhook(webhook.id, by: given.organizer).record.status, .disabled)
         let inbox = try await given.jobs.notifications.inbox.list(of: given.organizer, PageRequest()).items
         #expect(inbox.first?.kind == "webhook-disabled")
         let mail = try #require(await given.jobs.outside.messages.last)

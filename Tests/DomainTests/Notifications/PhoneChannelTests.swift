@@ -199,7 +199,8 @@ import Testing
         #expect(lifetimes.map { ($0 + 1) / 5 * 5 } == [45, 45, 25, 25])
         #expect(sent.count { $0.headers.contains(.init("Urgent", "true")) } == 2)
         let deliveries = try await world.jobs.notifications.deliveries.list(.init(), PageRequest(limit: 2)).items
-        #expect(deliveries.map(\.status) == [.failed, .failed] && deliveries.allSatisfy(\.isRepeat))
+        #expect(deliveries.map(\.status) == [.failed, .failed])
+        #expect(deliveries.allSatisfy { $0.isRepeat })
         try await world.verify()
     }
 
@@ -212,7 +213,9 @@ import Testing
         let sent = await world.jobs.outside.bodies
         #expect(sent.last?.hasPrefix("Gala: Your password was changed\nhttps://gala.example.org/me/inbox/") == true)
         let stopped = try await world.preferences()
-        #expect(stopped.hasStoppedTexts && !stopped.isPhoneConfirmed && stopped.bouncedAddress == nil)
+        #expect(stopped.hasStoppedTexts)
+        #expect(!stopped.isPhoneConfirmed)
+        #expect(stopped.bouncedAddress == nil)
         try await world.notify()
         await expectEqual(world.jobs.outside.bodies, sent)
         try await world.verify()

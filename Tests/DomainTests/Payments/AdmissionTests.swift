@@ -138,7 +138,7 @@ struct AdmissionNode {
         money.model.advance(by: .seconds(10))
         try await node.workers.drain()
         try await expectEqual(pay("tok_ok", by: 4, from: "192.0.2.2"), 201)
-        #expect((try? await pay("tok_ok", by: 5, from: "192.0.2.1")) == (isKnown ? nil : 201))
+        expectEqual((try? await pay("tok_ok", by: 5, from: "192.0.2.1")), (isKnown ? nil : 201))
     }
 
     @Test func inTestModeTheLimitsAreOffUnlessSet() {

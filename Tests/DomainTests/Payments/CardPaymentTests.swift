@@ -16,14 +16,14 @@ import Testing
     @Test func aGiftFromACardReachesItsCausesAndTheirOrganizers() async throws {
         let (a, b) = (try await platform.money.cause(), try await platform.money.cause())
         let given = try await platform.give([(a, 300), (b, 200)], key: "g")
-        #expect(given.status == 201 && !given.isReplay)
+        #expect(given.status == 201)
+        #expect(!given.isReplay)
         try await expectEqual(platform.raised(by: a), 300)
         try await expectEqual(platform.raised(by: b), 200)
         let history = try await platform.money.causes.history(of: a, for: TestPlatform.organizer, PageRequest())
         let posting = try #require(history.page.items.first)
-        #expect(
-            posting.donor(for: history.viewer) == TestPlatform.donor && posting.message(for: .organizer) == "Good luck"
-        )
+        #expect(posting.donor(for: history.viewer) == TestPlatform.donor)
+        #expect(posting.message(for: .organizer) == "Good luck")
         expect(try await platform.give([(a, 300), (b, 200)], key: "g").isReplay)
         try await expectEqual(platform.breaches(), [])
     }
@@ -44,7 +44,8 @@ import Testing
         #expect(listed.map(\.record.status) == [end])
         try await expectEqual(platform.raised(by: cause), end == .succeeded ? 500 : 0)
         let again = try await platform.give([(cause, 500)], from: source, key: "g")
-        #expect(again.isReplay && again.conclusion == given.conclusion)
+        #expect(again.isReplay)
+        #expect(again.conclusion == given.conclusion)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -58,7 +59,9 @@ import Testing
             "payment-declined"
         )
         let report = try await Verification(platform.services.database).run()
-        #expect(report.holds && report.counts.holds == 0 && report.counts.payments == 2)
+        #expect(report.holds)
+        #expect(report.counts.holds == 0)
+        #expect(report.counts.payments == 2)
         try await expectEqual(platform.breaches(), [])
     }
 

@@ -142,7 +142,8 @@ import Testing
         try await expectEqual(platform.money.available(), source == "tok_late" ? 0 : 500)
         // The made-up purpose has no order, which verification must notice.
         let breaches = try await platform.breaches().map { "\($0)" }
-        #expect(breaches.count == 1 && breaches[0].contains("the order of payment \(payment)"), "\(breaches)")
+        try #require(breaches.count == 1)
+        #expect(breaches[0].contains("the order of payment \(payment)"), "\(breaches)")
     }
 
     /// Rejects every payment as too late.

@@ -106,7 +106,8 @@ import Testing
         )
         let shown = try await platform.payments.settle(stale, late) { payment, _ in payment }.value
         let sessions = platform.world.sessions().map(\.id)
-        #expect(sessions.count == 3 && shown.checkout?.session == sessions[1])
+        try #require(sessions.count == 3)
+        #expect(shown.checkout?.session == sessions[1])
         #expect(shown.nextAction?.hasSuffix(sessions[1]) == true)
     }
 

@@ -56,7 +56,7 @@ import Testing
         try await expectEqual(platform.wallet(euro), 0)
         try await expectEqual(platform.balance(of: .disputeLoss, euro), 0)
         try await expectEqual(platform.balance(of: .gatewayFees, euro), 0)
-        expect(try await platform.balance(of: .gatewayFees) < 0)
+        try await expectComparison(platform.balance(of: .gatewayFees), <, 0)
         try await expectEqual(platform.money.breaches(), [])
     }
 
@@ -82,7 +82,7 @@ import Testing
         platform.world.lose(dispute: dispute, returning: 3_000)
         try await bookAsEarlierRelease(dispute, amounts: [-10_000, 10_000], disputed: 7_000)
         try await expectEqual(platform.funds(of: cause), 7_000)
-        expect(try await platform.money.breaches() != [])
+        try await expectComparison(platform.money.breaches(), !=, [])
         try await platform.hear(dispute)
         try await expectEqual(
             [platform.funds(of: cause), platform.wallet(), platform.balance(of: .disputeLoss)],

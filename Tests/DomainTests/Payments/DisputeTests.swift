@@ -31,7 +31,8 @@ import Testing
         try await expectEqual(platform.raised(by: b), 0)
         try await expectEqual(platform.refund(given.ids[0], key: "r").refusal, "disputed")
         let funds = try await platform.refunds.balance(of: a, for: TestPlatform.organizer, isPrivileged: false).gifts
-        #expect(funds.received == 667 && funds.disputed == 667)
+        #expect(funds.received == 667)
+        #expect(funds.disputed == 667)
         try await expectEqual(platform.breaches(), [])
         platform.model.advance(by: .seconds(3))
         try await callBack()
@@ -76,7 +77,8 @@ import Testing
         try await expectEqual(platform.raised(by: cause), 1_000)
         let funds = try await platform.refunds.balance(of: cause, for: TestPlatform.organizer, isPrivileged: false)
             .gifts
-        #expect(funds.refunded == 400 && funds.disputed == 600)
+        #expect(funds.refunded == 400)
+        #expect(funds.disputed == 600)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -87,7 +89,8 @@ import Testing
         for amount in 0...50 as ClosedRange<Int64> {
             for weights in [[3, 5, 7], [1, 1], [9, 0, 2, 2]] as [[Int64]] {
                 let parts = LargestRemainder.divide(amount, by: weights)
-                #expect(parts.reduce(0, +) == amount && parts.allSatisfy { $0 >= 0 })
+                #expect(parts.reduce(0, +) == amount)
+                #expect(parts.allSatisfy { $0 >= 0 })
             }
         }
     }

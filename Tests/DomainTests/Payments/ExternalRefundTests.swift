@@ -95,7 +95,7 @@ import Testing
         let refund = try #require(try await platform.gatewayRefunds().first?.id)
         for id in isDisputeHeardFirst ? [dispute, refund] : [refund, dispute] {
             try await platform.hear(id)
-            expect(try await platform.wallet() <= 0)
+            try await expectComparison(platform.wallet(), <=, 0)
         }
         platform.world.lose(dispute: dispute)
         try await platform.hear(dispute)

@@ -118,7 +118,8 @@ import Testing
         node.model.advance(by: .seconds(60))
         try await read(payment, as: .forwardingPage)
         try await expectEqual(stored(payment).checkout?.session, unstored.session)
-        #expect(unstored.opensSession && world.sessions().count == 1)
+        #expect(unstored.opensSession)
+        #expect(world.sessions().count == 1)
     }
 
     @Test func repeatedClaimsBackOff() async throws {
@@ -227,7 +228,8 @@ import Testing
         }
         for payment in payments { try pay(await stored(payment)) }
         try await other.callBack()
-        #expect(world.calls.count == 10 && world.charges().count == 5)
+        #expect(world.calls.count == 10)
+        #expect(world.charges().count == 5)
         try await expectEqual(node.breaches(), [])
     }
 

@@ -34,7 +34,8 @@ extension CardPlatform {
         let balances = try await LedgerBooks(services).balances().balances
         let second = try await reconciliation.run()
         try await expectEqual(LedgerBooks(services).balances().balances, balances)
-        #expect(second.differences.map(\.id) == first.differences.map(\.id) && second.totals == first.totals)
+        #expect(second.differences.map(\.id) == first.differences.map(\.id))
+        #expect(second.totals == first.totals)
         #expect(first.comparedAt != nil)
         try await expectEqual(money.breaches(), [])
         return second
@@ -85,7 +86,8 @@ extension CardPlatform {
         let failed = try #require(world.payOut(usd, amount: 500, at: platform.now))
         world.perform(.failPayout(failed), at: platform.now)
         let report = try await platform.reconcile()
-        #expect(report.differences == [] && report.totals.foreignCount == 0)
+        #expect(report.differences == [])
+        #expect(report.totals.foreignCount == 0)
         try await expectEqual(platform.raised(by: event), 3_000)
         try await expectEqual(platform.balance(.bank), -2_000)
         try await expectEqual(platform.breaches(), [])
@@ -106,7 +108,8 @@ extension CardPlatform {
         world.dispute(intents[0], at: platform.now)
         try await platform.callBack()
         let report = try await platform.reconcile()
-        #expect(report.differences == [] && report.totals.foreignCount == 7)
+        #expect(report.differences == [])
+        #expect(report.totals.foreignCount == 7)
         try await expectEqual(platform.raised(by: event), 10_000)
         try await expectEqual(platform.balance(.suspense), 0)
         try await expectEqual(platform.balance(.gatewayClearing), -9_900)
@@ -124,7 +127,9 @@ extension CardPlatform {
         )
         if hasCallback { try await platform.callBack() }
         let difference = try #require(try await platform.reconcile().differences.first)
-        #expect(difference.id == intent && difference.kind == .unmatched && difference.money == Money(20_000, usd))
+        #expect(difference.id == intent)
+        #expect(difference.kind == .unmatched)
+        #expect(difference.money == Money(20_000, usd))
         try await expectEqual(platform.balance(.suspense), 20_000)
         try await platform.callBack()
         try await expectEqual(platform.breaches(), [])
@@ -148,7 +153,8 @@ extension CardPlatform {
         try await gift()
         let other = CardPlatform(platform.money, world: SandboxWorld(name: "y"))
         let difference = try #require(try await other.reconcile().differences.first)
-        #expect(difference.kind == .balance && difference.money == Money(-9_900, usd))
+        #expect(difference.kind == .balance)
+        #expect(difference.money == Money(-9_900, usd))
         for _ in 0..<2 { try await other.reconciliation.accept(difference: difference.id) }
         try await expectEqual(other.reconcile().differences, [])
         try await expectEqual(other.balance(.suspense), -9_900)
@@ -168,7 +174,8 @@ extension CardPlatform {
         let before = try await LedgerBooks(platform.services).balances().balances
         platform.model.level = .realMoney
         let report = try await platform.reconcile()
-        #expect(report.differences.map(\.id) == [stray] && report.totals.foreignCount == 0)
+        #expect(report.differences.map(\.id) == [stray])
+        #expect(report.totals.foreignCount == 0)
         try await expectEqual(LedgerBooks(platform.services).balances().balances, before)
         try await expectEqual(
             [platform.raised(by: refunded.event), platform.raised(by: disputed.event)],
@@ -192,10 +199,12 @@ extension CardPlatform {
     @Test func aPendingRefundWaitsWithoutBeingADifference() async throws {
         try await platform.refund(gift(from: "tok_refund_late").id, key: "r")
         let pending = try await platform.reconcile()
-        #expect(pending.differences == [] && pending.totals.waitingCount == 1)
+        #expect(pending.differences == [])
+        #expect(pending.totals.waitingCount == 1)
         platform.model.advance(by: .seconds(3))
         let decided = try await platform.reconcile()
-        #expect(decided.differences == [] && decided.totals.waitingCount == 0)
+        #expect(decided.differences == [])
+        #expect(decided.totals.waitingCount == 0)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -235,7 +244,8 @@ extension CardPlatform {
         try await gift()
         world.payOut(usd, amount: 1_000, at: platform.now)
         let report = try await platform.reconcile()
-        #expect(report.differences == [] && report.totals.foreignCount == 3)
+        #expect(report.differences == [])
+        #expect(report.totals.foreignCount == 3)
         try await expectEqual([platform.balance(.bank), platform.balance(.gatewayFees)], [-1_000, -100])
     }
 
@@ -273,7 +283,8 @@ extension CardPlatform {
         world.perform(.contribute(currency: "USD", amount: 30))
         world.perform(.adjust(currency: "USD", amount: -7))
         let report = try await platform.reconcile()
-        #expect(report.differences.isEmpty && report.totals.foreignCount == 0)
+        #expect(report.differences.isEmpty)
+        #expect(report.totals.foreignCount == 0)
         try await expectEqual(platform.balance(.gatewayClearing), -world.balance(usd))
         try await expectEqual(platform.balance(.bank), 5_000)
         try await expectEqual(platform.balance(.gatewayFees), -130)
@@ -359,7 +370,9 @@ extension CardPlatform {
         }
         platform.model.failures = .none
         let report = try await platform.reconcile()
-        #expect(report.differences == [] && report.totals.count == 124 && report.totals.foreignCount == 40)
+        #expect(report.differences == [])
+        #expect(report.totals.count == 124)
+        #expect(report.totals.foreignCount == 40)
         try await expectEqual([platform.balance(.bank), platform.balance(.gatewayFees)], [-4_000, -1_400])
         try await expectEqual(platform.raised(by: event), 97_000)
     }
@@ -381,7 +394,8 @@ extension CardPlatform {
         try await gift()
         try await platform.money.take(1_000_000, key: "t")
         let report = try await platform.reconcile()
-        #expect(report.differences == [] && report.balances.map(\.builtIn) == [1_000_000])
+        #expect(report.differences == [])
+        #expect(report.balances.map(\.builtIn) == [1_000_000])
         try await expectEqual(platform.payments.ledger.unreviewedTestMoney(), [])
     }
 

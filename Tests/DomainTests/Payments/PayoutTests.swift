@@ -104,7 +104,8 @@ import Testing
         async let refund = cards.refund(given.ids[0], key: "r")
         async let payout = ask(1_000, of: cause, key: "p")
         let outcomes = [try await refund.refusal, try await payout.refusal]
-        #expect(outcomes.filter { $0 == nil }.count == 1 && outcomes.contains("insufficient-funds"))
+        #expect(outcomes.filter { $0 == nil }.count == 1)
+        #expect(outcomes.contains("insufficient-funds"))
         try await expectEqual(cards.breaches(), [])
     }
 }

@@ -29,7 +29,9 @@ import Testing
         expect(try await platform.refund(donation, key: "r").isReplay)
         try await expectEqual(platform.raised(by: cause), 0)
         let funds = try await balance(of: cause)
-        #expect(funds.gifts.received == 1_000 && funds.gifts.refunded == 1_000 && funds.gifts.available == 0)
+        #expect(funds.gifts.received == 1_000)
+        #expect(funds.gifts.refunded == 1_000)
+        #expect(funds.gifts.available == 0)
         #expect(funds.openRefunds == 0)
         try await expectEqual(platform.money.available(), 0)
         // The gift stays counted.
@@ -82,7 +84,8 @@ import Testing
         let (cause, donation) = try await gift()
         for number in 0..<5 { try await platform.refund(donation, [(cause, 10)], key: "\(number)") }
         let page = try await platform.money.causes.history(of: cause, PageRequest(limit: 2)).page
-        #expect(page.items.map(\.entry.money.amount) == [1_000] && page.next == nil)
+        #expect(page.items.map(\.entry.money.amount) == [1_000])
+        #expect(page.next == nil)
     }
 
     @Test func partialRefundsSucceedUpToTheTotal() async throws {
@@ -106,7 +109,8 @@ import Testing
             }
             return try await group.reduce(into: [String: Int]()) { $0[$1, default: 0] += 1 }
         }
-        #expect(outcomes["refunded"] == 3 && outcomes["refund-too-large"] == 7)
+        #expect(outcomes["refunded"] == 3)
+        #expect(outcomes["refund-too-large"] == 7)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -131,7 +135,8 @@ import Testing
         try await expectEqual(platform.money.available(), 1_000)
         let id = RefundID(refunded.ids[0])
         let seen = try await platform.refunds.refund(id, for: TestPlatform.donor, isPrivileged: false)
-        #expect(seen.refund.target == .wallet && seen.refund.status == .succeeded)
+        #expect(seen.refund.target == .wallet)
+        #expect(seen.refund.status == .succeeded)
         try await expectEqual(platform.breaches(), [])
     }
 

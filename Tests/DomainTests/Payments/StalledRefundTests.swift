@@ -37,7 +37,8 @@ import Testing
             refunds: platform.refunds,
             disputes: platform.disputes
         ).run()
-        #expect(report.differences.isEmpty && report.totals.waitingCount == 0)
+        #expect(report.differences.isEmpty)
+        #expect(report.totals.waitingCount == 0)
         try await expectEqual(platform.breaches(), [])
     }
 

@@ -32,12 +32,15 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
     }
 
     @Test func coordinatesAreBoundedRoundedAndPacked() throws {
-        #expect(GeoPoint(latitude: 90.000001, longitude: 0) == nil && GeoPoint(latitude: 0, longitude: .nan) == nil)
+        #expect(GeoPoint(latitude: 90.000001, longitude: 0) == nil)
+        #expect(GeoPoint(latitude: 0, longitude: .nan) == nil)
         try expectEqual(point(-0.0000014, 8.54169951).description, "-0.000001, 8.5417")
         for corner in try [point(-90, -180), point(90, 180), point(0, 0)] {
-            #expect(corner.packed != 0 && GeoPoint(packed: corner.packed) == corner)
+            #expect(corner.packed != 0)
+            #expect(GeoPoint(packed: corner.packed) == corner)
         }
-        #expect(GeoPoint(packed: 0) == nil && GeoPoint(packed: .max) == nil)
+        #expect(GeoPoint(packed: 0) == nil)
+        #expect(GeoPoint(packed: .max) == nil)
     }
 }
 
@@ -70,7 +73,8 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         expectNil(first.position(of: ada))
         expect(try Array(first.nearest(to: point(3, 8), withinMeters: 9)).isEmpty)
         first.removeExpired()
-        #expect(first.counts == (0, 0) && backend.contents.isEmpty)
+        #expect(first.counts == (0, 0))
+        #expect(backend.contents.isEmpty)
     }
 
     @Test func timesAreCheckedAgainstTheDevicesClock() throws {
@@ -116,7 +120,8 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         try report(2)
         first.sendAgain(try #require(first.takeMessage(for: 2)), to: 2)
         #expect(second.merge(try #require(first.takeMessage(for: 2))) && second.merge(delayed))
-        #expect(second.position(of: ada)?.point.latitude == 2 && first.takeMessage(for: 2) == nil)
+        #expect(second.position(of: ada)?.point.latitude == 2)
+        #expect(first.takeMessage(for: 2) == nil)
 
         let restarted = Positions(Database(backend))
         second.sendAll(to: 1)

@@ -84,7 +84,9 @@ import Testing
             let parts = line.split(separator: " | ").map(String.init)
             let column = parts[1].unicodeScalars.prefix { $0 != "^" }.count + 1
             let found = try #require(error(in: parts[1].replacing("^", with: "")), "\(line)")
-            #expect(found.code.rawValue == parts[0] && found.line == 1 && found.column == column, "\(line): \(found)")
+            #expect(found.code.rawValue == parts[0], "\(line): \(found)")
+            #expect(found.line == 1, "\(line): \(found)")
+            #expect(found.column == column, "\(line): \(found)")
             #expect(found.detail.contains(parts[2]), "\(line): \(found)")
         }
     }
@@ -92,9 +94,11 @@ import Testing
     @Test(arguments: ["\n", "\r\n", "\r"])
     func linesAreCountedWithAnyLineBreak(lineBreak: String) throws {
         let found = try #require(error(in: ["select id", "", "\tfrom  presents"].joined(separator: lineBreak)))
-        #expect(found.line == 3 && found.column == 8)
+        #expect(found.line == 3)
+        #expect(found.column == 8)
         let early = try #require(error(in: "select id" + lineBreak))
-        #expect(early.line == 2 && early.column == 1)
+        #expect(early.line == 2)
+        #expect(early.column == 1)
     }
 
     @Test(arguments: [
@@ -141,7 +145,8 @@ import Testing
         #expect(error(in: start + String(repeating: "(", count: 3_900))?.column == start.count + 101)
         #expect(error(in: "select id" + String(repeating: ",id", count: 100) + " from gifts")?.column == 308)
         func sum(_ count: Int) -> String { "select 1" + String(repeating: "+1", count: count) + " from gifts" }
-        #expect(error(in: sum(100)) == nil && error(in: sum(101))?.column == 209)
+        #expect(error(in: sum(100)) == nil)
+        #expect(error(in: sum(101))?.column == 209)
         #expect(error(in: "select " + String(repeating: "max(", count: 900))?.code == .syntax)
     }
 

@@ -66,7 +66,7 @@ import Testing
         let random = (1_000..<1_150).map { RandomQuery(seed: $0, samples: samples).text }
         for text in QueryTable.allCases.map(\.selectAll) + random {
             let rows = try await world.batches(text, in: after).flatMap(\.rows)
-            #expect(rows == (try await world.batches(text, in: before).flatMap(\.rows)), "\(text)")
+            expectEqual(rows, (try await world.batches(text, in: before).flatMap(\.rows)), "\(text)")
             #expect(!rows.joined().contains { $0 == .text("Secret") || $0 == .text(other.description) }, "\(text)")
         }
         try await expectEqual(world.lines("select amount, returned from gifts where amount = 40"), ["0.40|0.05"])
@@ -90,9 +90,14 @@ import Testing
             ]
         for text in texts {
             let batches = try await world.batches(text, in: snapshot, limits: .small(entries: 2))
-            #expect(batches.flatMap(\.rows) == (try await world.batches(text, in: snapshot).flatMap(\.rows)), "\(text)")
+            expectEqual(
+                batches.flatMap(\.rows),
+                (try await world.batches(text, in: snapshot).flatMap(\.rows)),
+                "\(text)"
+            )
             #expect(batches.map(\.percent) == batches.map(\.percent).sorted(), "\(text)")
-            #expect(batches.count > 3 && batches.filter { $0.isLast || $0.percent == 100 }.count == 1, "\(text)")
+            #expect(batches.count > 3, "\(text)")
+            #expect(batches.filter { $0.isLast || $0.percent == 100 }.count == 1, "\(text)")
             var seen: Set<QueryCursor> = []
             for (index, batch) in batches.enumerated() where seen.insert(batch.cursor).inserted {
                 let cursor = try QueryCursor(encoded: batch.cursor.encoded)

@@ -86,7 +86,7 @@ import Testing
         let world = try await QueryWorld()
         let events = try await world.fill()
         let (well, gala) = (events[0], events[2])
-        expect(try await world.node.database.snapshot().homes(of: well).count > 1)
+        try await expectComparison(world.node.database.snapshot().homes(of: well).count, >, 1)
         try await expectTiesToLedger(world, events, cachedRefunds: cachedRefunds)
 
         let table = try await world.ticketType("Table", price: 70, of: gala)

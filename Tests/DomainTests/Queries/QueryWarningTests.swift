@@ -20,7 +20,8 @@ import Testing
                 world.scope,
                 by: world.owner
             )
-            #expect(result.rows == [[.integer(count)]] && result.warnings == [], "\(test)")
+            #expect(result.rows == [[.integer(count)]], "\(test)")
+            #expect(result.warnings == [], "\(test)")
         }
     }
 

@@ -50,8 +50,10 @@ import Testing
         var next = interval.dates(until: date, from: date, day: 31).next
         while next <= now { (date, next) = (next, interval.dates(until: next, from: next, day: 31).next) }
         let found = interval.dates(until: now, from: first, day: 31)
-        #expect(found.last == date && found.next == next)
-        #expect(found.last <= now && now < found.next)
+        #expect(found.last == date)
+        #expect(found.next == next)
+        #expect(found.last <= now)
+        #expect(now < found.next)
     }
 
     @Test func datesSaturateAtTheEndOfTheCalendar() throws {

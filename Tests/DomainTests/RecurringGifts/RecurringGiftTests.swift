@@ -141,9 +141,12 @@ import Testing
             model.advance(by: .seconds(3_600))
         }
         // The clock advances slightly with each call, which moves each retry into the next hour.
-        #expect(tries.count == 4 && zip(tries, [0, 24, 72, 168]).allSatisfy { (0...3).contains($0 - $1) }, "\(tries)")
+        #expect(tries.count == 4, "\(tries)")
+        #expect(zip(tries, [0, 24, 72, 168]).allSatisfy { (0...3).contains($0 - $1) }, "\(tries)")
         let gift = try await platform.gift(made)
-        #expect(gift.status == .paused && gift.pauseReason == .notPaid && gift.next == nil)
+        #expect(gift.status == .paused)
+        #expect(gift.pauseReason == .notPaid)
+        #expect(gift.next == nil)
         let failed = ["recurring-gift-failed", "recurring-gift-failed", "recurring-gift-failed"]
         try await expectEqual(platform.notices(), failed + ["recurring-gift-paused"])
         try await expectEqual(platform.cards.raised(by: event), 500)
@@ -156,12 +159,13 @@ import Testing
         let made = try await platform.make([(event, 100)])
         try await platform.passDays(31)
         try await expectEqual(platform.outcomes().count, 1)
-        expect(try await platform.gift(made).failures > 0)
+        try await expectComparison(platform.gift(made).failures, >, 0)
         try await platform.money.take(1_000, key: "u")
         try await platform.passDays(3)
         try await expectEqual(platform.outcomes().count, 2)
         let gift = try await platform.gift(made)
-        #expect(gift.failures == 0 && gift.next?.description.hasPrefix("2025-08-15") == true)
+        #expect(gift.failures == 0)
+        #expect(gift.next?.description.hasPrefix("2025-08-15") == true)
         try await expectEqual(platform.cards.breaches(), [])
     }
 
@@ -186,7 +190,8 @@ import Testing
         try await platform.money.bring(b, to: end)
         try await platform.workers.drain()
         let gift = try await platform.gift(made)
-        #expect(gift.status == .paused && gift.pauseReason == .eventClosed)
+        #expect(gift.status == .paused)
+        #expect(gift.pauseReason == .eventClosed)
         try await expectEqual(platform.notices(), ["recurring-gift-stopped"])
         await #expect(throws: DomainError.self) { try await platform.change(made, .init(isActive: true)) }
         try await platform.passDays(40)
@@ -200,7 +205,8 @@ import Testing
         try await platform.money.bring(event, to: .closed)
         try await platform.pass(10, steps: 5)
         let gift = try await platform.gift(made)
-        #expect(gift.status == .paused && gift.pauseReason == .eventClosed)
+        #expect(gift.status == .paused)
+        #expect(gift.pauseReason == .eventClosed)
         try await expectEqual(platform.cards.raised(by: event), 500)
         try await expectEqual(platform.cards.breaches(), [])
     }

@@ -59,7 +59,7 @@ import Testing
         platform.cards.behaviors.set(Array(repeating: .healthy, count: step) + [behavior, behavior])
         model.advance(by: next.duration(since: platform.now()))
         try await platform.workers.drain()
-        expect(try await platform.outcomes().last != .declined)
+        try await expectComparison(platform.outcomes().last, !=, .declined)
         try await platform.pass(60, steps: 20)
         try await expectEqual(platform.outcomes(), [.succeeded, .succeeded])
         try await expectEqual(platform.cards.raised(by: event), 2_000)

@@ -18,14 +18,18 @@ import Testing
         let id = try await world.request(query)
         try await world.pass()
         let running = try await world.report(id)
-        #expect(running.status == .running && (1..<11).contains(running.progress.rows))
+        #expect(running.status == .running)
+        #expect((1..<11).contains(running.progress.rows))
         await #expect { try await world.file(id) } throws: { ($0 as? DomainError)?.code == "not-ready" }
 
         try await world.give([(events[2], 999)])
         try await world.pass(steps: 15)
         let ready = try await world.report(id)
-        #expect(ready.status == .ready && ready.at == running.at)
-        #expect(ready.progress.rows == 11 && ready.progress.percent == 100 && ready.progress.parts > 3)
+        #expect(ready.status == .ready)
+        #expect(ready.at == running.at)
+        #expect(ready.progress.rows == 11)
+        #expect(ready.progress.percent == 100)
+        #expect(ready.progress.parts > 3)
         try await expectEqual(world.file(id), expected)
         try await expectEqual(world.notified(world.owner), [id])
         try await expectEqual(world.breaches(), [])
@@ -59,7 +63,7 @@ import Testing
         // The slice is over by the time it has taken its lease.
         let slow = world.stallingNode(before: .reports) { world.model.advance(by: .seconds(16)) }
         try await world.pass(steps: 2, on: slow)
-        expect(try await world.report(id).generation > 0)
+        try await expectComparison(world.report(id).generation, >, 0)
         try await expectEqual(world.file(id), world.csv(query))
     }
 
@@ -73,7 +77,7 @@ import Testing
         world.model.advance(by: .seconds(7_200))
         world.model.forget(before: try await world.node.database.snapshot().timestamp)
         try await world.pass(steps: 5)
-        expect(try #require(try await world.report(id).at) > first)
+        try expectComparison(#require(try await world.report(id).at), >, first)
         try await expectEqual(world.file(id), world.csv())
         try await expectEqual(world.breaches(), [])
     }
@@ -140,13 +144,14 @@ import Testing
         try await world.pass(steps: 2)
         try await world.pass(.seconds(3 * 86_400 - 60))
         try await expectEqual(world.report(id).status, .ready)
-        expect(world.count(.reportParts) > 0)
+        expectComparison(world.count(.reportParts), >, 0)
         try await world.pass(.seconds(120))
         try await expectEqual(world.report(id).status, .expired)
         expectEqual(world.count(.reportParts), 0)
         await #expect { try await world.file(id) } throws: { ($0 as? DomainError)?.code == "expired" }
         try await world.pass(.seconds(366 * 86_400))
-        #expect(world.count(.reports) == 0 && world.count(.reportsOfOrganizations) == 0)
+        #expect(world.count(.reports) == 0)
+        #expect(world.count(.reportsOfOrganizations) == 0)
         try await expectEqual(world.breaches(), [])
     }
 
@@ -161,7 +166,7 @@ import Testing
 
         let second = try await world.request()
         try await world.pass()
-        expect(try await used() > size)
+        try await expectComparison(used(), >, size)
         world.settings.set(.unconfirmedStorageQuota, to: 0)
         try await world.pass(steps: 5)
         try await expectEqual(world.report(second).reason, "storage-quota-exceeded")
@@ -179,7 +184,9 @@ import Testing
         let slow = world.stallingNode(before: .reports) { world.model.advance(by: .seconds(31 * 60)) }
         try await world.pass(steps: 2, on: slow)
         let report = try await world.report(id)
-        #expect(report.status == .failed && report.reason == "too-slow" && world.count(.reportParts) == 0)
+        #expect(report.status == .failed)
+        #expect(report.reason == "too-slow")
+        #expect(world.count(.reportParts) == 0)
         try await expectEqual(world.notified(world.owner, Notices.reportFailed), [id])
     }
 

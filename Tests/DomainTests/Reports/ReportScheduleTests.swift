@@ -100,7 +100,8 @@ import Testing
         #expect(reports.allSatisfy { $0.status == .ready })
         // The day of the change has 23 hours.
         let midnights = ["26T23", "27T23", "28T22", "29T22"].map { Instant(rfc3339: "2027-03-\($0):00:00Z") }
-        #expect(reports.map(\.from) == Array(midnights.dropLast()) && reports.map(\.to) == Array(midnights.dropFirst()))
+        #expect(reports.map(\.from) == Array(midnights.dropLast()))
+        #expect(reports.map(\.to) == Array(midnights.dropFirst()))
         for user in scene.members { try await expectEqual(world.notified(user), reports.map(\.id)) }
         try await expectEqual(world.notified(scene.manager), [])
         try await expectEqual(world.breaches(), [])
@@ -113,7 +114,8 @@ import Testing
         try await scene.passDays(2)
         let times = ["26T21", "27T21", "28T20"].map { Instant(rfc3339: "2027-03-\($0):26:00Z") }
         let reports = try await scene.reports(closing)
-        #expect(reports.map(\.from) == Array(times.dropLast()) && reports.map(\.to) == Array(times.dropFirst()))
+        #expect(reports.map(\.from) == Array(times.dropLast()))
+        #expect(reports.map(\.to) == Array(times.dropFirst()))
         try await expectEqual(scene.reports(today).last?.periodText, "2027-03-28 00:00 to 2027-03-28 22:26")
     }
 
@@ -175,7 +177,8 @@ import Testing
         let id = try await scene.create()
         try await scene.world.pass(.seconds(40 * 86_400))
         let reports = try await scene.reports(id)
-        #expect(reports.count == 31 && reports.allSatisfy { $0.status == .ready })
+        #expect(reports.count == 31)
+        #expect(reports.allSatisfy { $0.status == .ready })
         #expect(reports.first?.slot?.description == "2027-04-06T02:30")
         #expect(reports.last?.slot?.description == "2027-05-06T02:30")
         try await expectEqual(scene.schedule(id).nextAt, Instant(rfc3339: "2027-05-07T00:30:00Z"))
@@ -245,7 +248,8 @@ import Testing
         _ = try await scene.organizations.setRole(.member, of: scene.manager, in: scene.organization, scene.founder)
         try await scene.passDays(2)
         let paused = try await scene.schedule(id)
-        #expect(paused.pauseReason == .ownerLeft && paused.nextAt == nil)
+        #expect(paused.pauseReason == .ownerLeft)
+        #expect(paused.nextAt == nil)
         await #expect(throws: DomainError.notFound) { try await world.reports.report(first, for: scene.manager) }
 
         try await scene.setActive(true, id)
@@ -262,7 +266,8 @@ import Testing
         try await world.node.workers.drain()
         for id in ids {
             let schedule = try await scene.schedule(id)
-            #expect(schedule.pauseReason == .ownerLeft && schedule.owner == world.owner)
+            #expect(schedule.pauseReason == .ownerLeft)
+            #expect(schedule.owner == world.owner)
         }
         let notices = world.outside.mails.map { MailPart($0.message[...]).value("Gala-Notice") }
         #expect(notices.count { $0 == "report-schedules-paused" } == 1)
@@ -306,6 +311,7 @@ import Testing
     func aPeriodIsTheLastWholeOneBeforeTheSlot(period: ReportPeriod, from: String, to: String) throws {
         let slot = try #require(LocalDateTime("2027-04-01T00:00"))
         let bounds = period.bounds(at: slot, in: NamedTimeZone(storedOrUTC: "Europe/Berlin"))
-        #expect(bounds.from == Instant(rfc3339: from) && bounds.to == Instant(rfc3339: to))
+        #expect(bounds.from == Instant(rfc3339: from))
+        #expect(bounds.to == Instant(rfc3339: to))
     }
 }

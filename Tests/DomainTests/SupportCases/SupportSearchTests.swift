@@ -44,7 +44,8 @@ import Testing
             for: Actor(user: world.jo.user, roles: .agent),
             PageRequest(limit: 1)
         )
-        #expect(page.items.map(\.record.subject) == ["fraud"] && page.next == nil)
+        #expect(page.items.map(\.record.subject) == ["fraud"])
+        #expect(page.next == nil)
     }
 
     @Test(arguments: [false, true]) func targetsAreFoundByTheMessagesOfMergedCases(isIndexed: Bool) async throws {

@@ -112,7 +112,8 @@ struct SupportWorld: Sendable {
         select(&filter)
         backend.rows.withLockedValue { $0 = 0 }
         let page = try await cases.list(filter, for: gil, PageRequest(limit: 20))
-        #expect(page.items.count == results && (page.next != nil) == (results == 20))
+        #expect(page.items.count == results)
+        #expect((page.next != nil) == (results == 20))
         return backend.rows.withLockedValue { $0 }
     }
 }

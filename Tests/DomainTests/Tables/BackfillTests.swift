@@ -25,7 +25,9 @@ import Testing
             percents.append(try await fresh.statuses()[0].percent)
             try await expectEqual(store.breaches(), [])
         }
-        #expect(percents.count > 3 && percents == Set(percents).sorted() && percents.last == 100)
+        #expect(percents.count > 3)
+        #expect(percents == Set(percents).sorted())
+        #expect(percents.last == 100)
         try await expectEqual(store.ids(onShelf: 1), Array(1...450))
     }
 

@@ -14,7 +14,8 @@ import Testing
         let key = DomainKey(.extended(0x0102), in: Bucket(7)).appending(byte: 9)
         #expect(key.bytes == [0x10, 0, 7, 0xFF, 1, 2, 9])
         var reader = try KeyReader(key.bytes)
-        #expect(reader.table == .extended(0x0102) && reader.table != .extended(0x0103))
+        #expect(reader.table == .extended(0x0102))
+        #expect(reader.table != .extended(0x0103))
         try expectEqual(reader.byte(), 9)
     }
 
@@ -46,7 +47,8 @@ import Testing
         try await expectEqual(store.ids(onShelf: 1), Array(1...1_100))
         let all = try await store.database.snapshot().all(Parcel.byShelf, under: Parcel.shelf(1))
         let limited = try await all.collect(limit: 2) { $0.record.id > 1_097 }
-        #expect(limited.items.map(\.record.id) == [1_098, 1_099] && limited.next != nil)
+        #expect(limited.items.map(\.record.id) == [1_098, 1_099])
+        #expect(limited.next != nil)
         try await expectNil(all.collect(limit: 3) { $0.record.id > 1_097 }.next)
     }
 

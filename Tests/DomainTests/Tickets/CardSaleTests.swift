@@ -36,14 +36,17 @@ import Testing
     func everyCardReachesAFinalStatusWithoutPolling(card: String, first: Int, end: Reservation.Status) async throws {
         let (event, _, held) = try await sale()
         let paid = try await platform.pay(held, from: card, key: "p")
-        #expect(paid.status == first && paid.codes.count == (first == 200 ? 1 : 0))
+        #expect(paid.status == first)
+        #expect(paid.codes.count == (first == 200 ? 1 : 0))
         try await expectEqual(platform.breaches().filter { !$0.hasPrefix("the gateway") }, [])
         try await platform.pass(seconds: 6)
         let seen = try await shown(held)
-        #expect(seen.status == end && seen.tickets?.count == (end == .paid ? 1 : 0))
+        #expect(seen.status == end)
+        #expect(seen.tickets?.count == (end == .paid ? 1 : 0))
         #expect(seen.payment?.status == (end == .paid ? .succeeded : .declined))
         let again = try await platform.pay(held, from: card, key: "p")
-        #expect(again.isReplay && again.conclusion == paid.conclusion)
+        #expect(again.isReplay)
+        #expect(again.conclusion == paid.conclusion)
         #expect(platform.charged() == (end == .paid ? 99 : 0))
         // Only an unpaid hold expires.
         try await platform.pass(seconds: 8)
@@ -80,7 +83,8 @@ import Testing
         try await expectEqual(platform.pay(held, from: "tok_action", key: "a").status, 202)
         expect(try await shown(held).payment?.nextAction != nil)
         let seen = try await shown(held, to: TicketPlatform.organizer).payment
-        #expect(seen?.status == .processing && seen?.nextAction == nil)
+        #expect(seen?.status == .processing)
+        #expect(seen?.nextAction == nil)
         try await platform.fund()
         try await expectEqual(platform.pay(held, key: "b").refusal, "payment-in-progress")
         try await expectEqual(platform.pay(held, from: "tok_ok", key: "c").refusal, "payment-in-progress")
@@ -118,7 +122,8 @@ import Testing
         try await platform.pass(seconds: 8)
         let seen = try await shown(held)
         #expect(seen.status == (isSoldToOthers ? .expired : .paid))
-        #expect(seen.payment?.status == .succeeded && seen.payment?.refunded == (isSoldToOthers ? 100 : 0))
+        #expect(seen.payment?.status == .succeeded)
+        #expect(seen.payment?.refunded == (isSoldToOthers ? 100 : 0))
         try await expectEqual(platform.available(), isSoldToOthers && card == "tok_refund_fails" ? 100 : 0)
         try await expectEqual(platform.breaches(), [])
     }
@@ -144,9 +149,12 @@ import Testing
             #expect(seen.payment?.status == .declined || seen.payment?.refunded == 100)
         }
         let report = try await Verification(platform.services.database).run()
-        #expect(report.holds && report.counts.holds == 0)
+        #expect(report.holds)
+        #expect(report.counts.holds == 0)
         let places = try await platform.tickets.types.availability(of: event).capacity
-        #expect(places.sold == 0 && places.held == 0 && places.available == 12)
+        #expect(places.sold == 0)
+        #expect(places.held == 0)
+        #expect(places.available == 12)
         try await expectEqual(platform.available(UserID(14)), 100)
         try await expectEqual(platform.breaches(), [])
     }
@@ -176,19 +184,25 @@ import Testing
         _ = try await platform.pay(bought, from: "tok_ok", key: "p")
         let ticket = try await shown(bought).reservation.tickets[0]
         let one = try await refund(bought, RefundDraft(tickets: [ticket]), key: "a")
-        #expect(one.money?.target == .card && one.money?.status == .succeeded && one.part.tickets == [ticket])
+        #expect(one.money?.target == .card)
+        #expect(one.money?.status == .succeeded)
+        #expect(one.part.tickets == [ticket])
         let part = try await refund(bought, RefundDraft(amount: 50), key: "b")
-        #expect(part.money?.target == .card && part.part.tickets == [])
+        #expect(part.money?.target == .card)
+        #expect(part.part.tickets == [])
         // Only the payer may redirect a refund to the wallet.
         await #expect(throws: DomainError.self) { try await refund(bought, RefundDraft(isForWallet: true), key: "c") }
         let rest = try await refund(bought, key: "d")
-        #expect(rest.part.amount == 150 && rest.part.tickets.count == 2)
+        #expect(rest.part.amount == 150)
+        #expect(rest.part.tickets.count == 2)
         try await expectEqual(platform.status(of: bought), .refunded)
         try await expectEqual(platform.available(), 0)
         #expect(platform.charged() == -3)
         try await expectEqual(platform.tickets.types.availability(of: event).capacity.available, 3)
         let funds = try await platform.refunds.balance(of: event, for: TicketPlatform.organizer, isPrivileged: false)
-        #expect(funds.sales.received == 300 && funds.sales.refunded == 300 && funds.openRefunds == 0)
+        #expect(funds.sales.received == 300)
+        #expect(funds.sales.refunded == 300)
+        #expect(funds.openRefunds == 0)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -208,7 +222,8 @@ import Testing
         _ = try await platform.pay(bought, from: "tok_refund_late", key: "p")
         platform.behaviors.set([.responseLost])
         let first = try await refund(bought)
-        #expect(first.money?.status == .processing && first.part.tickets.count == 1)
+        #expect(first.money?.status == .processing)
+        #expect(first.part.tickets.count == 1)
         try await expectEqual(platform.status(of: bought), .refunded)
         try await platform.pass(seconds: 10)
         #expect(platform.charged() == -1)
@@ -237,7 +252,8 @@ import Testing
             }
             told = answer?.ids ?? []
         }
-        #expect(told.count == 2 && told.first == told.last)
+        #expect(told.count == 2)
+        #expect(told.first == told.last)
         #expect(platform.charged() == 99 - 10)
         try await expectEqual(platform.breaches(), [])
     }
@@ -272,7 +288,8 @@ import Testing
         try await expectEqual(platform.scan(paid.codes[1], nonce: "c").brief, isWon ? "valid" : "cancelled: disputed")
         // The place of a guest who has checked in is not released.
         let places = try await platform.tickets.types.availability(of: event).capacity
-        #expect(places.sold == (isWon ? 2 : 1) && places.available == (isWon ? 0 : 1))
+        #expect(places.sold == (isWon ? 2 : 1))
+        #expect(places.available == (isWon ? 0 : 1))
         try await expectEqual(platform.status(of: bought), isWon ? .paid : .refunded)
         try await expectEqual(platform.breaches(), [])
     }

@@ -38,10 +38,14 @@ import Testing
             details.saleEnds = Instant(milliseconds: 1)
         }
         let given = try await give([(type, 3)], at: event, key: "a")
-        #expect(given.status == 201 && given.codes.count == 3)
+        #expect(given.status == 201)
+        #expect(given.codes.count == 3)
         expect(try await give([(type, 3)], at: event, key: "a").isReplay)
         let places = try await platform.tickets.types.availability(of: event).types[0].places
-        #expect(places.sold == 3 && places.blocked == 0 && places.available == 2 && places.held == 0)
+        #expect(places.sold == 3)
+        #expect(places.blocked == 0)
+        #expect(places.available == 2)
+        #expect(places.held == 0)
         try await expectEqual(give([(type, 3)], at: event, key: "b").refusal, "sold-out")
         try await expectEqual(platform.scan(given.codes[0], nonce: "a").brief, "valid")
         try await expectEqual(platform.breaches(), [])
@@ -59,7 +63,8 @@ import Testing
         for row in try carryOver.finish(newSigningKey: { ([1], [2]) }) { live.model.damage(row.key, row.entry.content) }
         let places = try await live.tickets.types.availability(of: event).types[0].places
         #expect(places.blocked == changed ?? 2)
-        #expect(places.available == 5 - places.blocked && places.held == 0)
+        #expect(places.available == 5 - places.blocked)
+        #expect(places.held == 0)
     }
 
     /// They can also be revoked by a refund.

@@ -29,7 +29,8 @@ import Testing
         }
         #expect(results.filter { $0 == "valid" }.count == 1)
         let others = Set(results.filter { $0 != "valid" })
-        #expect(others.count == 1 && others.first?.hasPrefix("already-redeemed at Gate") == true)
+        #expect(others.count == 1)
+        #expect(others.first?.hasPrefix("already-redeemed at Gate") == true)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -133,7 +134,8 @@ import Testing
         let staff = TicketPlatform.organizer
         let all = try await platform.tickets.doors.checkIns(at: event, isFlagged: false, for: staff, PageRequest())
         let flagged = try await platform.tickets.doors.checkIns(at: event, isFlagged: true, for: staff, PageRequest())
-        #expect(all.items.map(\.gate) == ["West", "South", "North"] && flagged.items.map(\.gate) == ["South"])
+        #expect(all.items.map(\.gate) == ["West", "South", "North"])
+        #expect(flagged.items.map(\.gate) == ["South"])
         await #expect(throws: DomainError.notFound) {
             try await platform.tickets.doors.checkIns(at: event, isFlagged: true, for: buyer, PageRequest())
         }

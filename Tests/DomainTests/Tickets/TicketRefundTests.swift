@@ -135,7 +135,8 @@ import Testing
             #expect(own.map(\.status) == [number % 5 == 0 ? .cancelled : .refunded])
         }
         let places = try await platform.tickets.types.availability(of: event).capacity
-        #expect(places.held == 0 && places.sold == 0)
+        #expect(places.held == 0)
+        #expect(places.sold == 0)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -151,7 +152,8 @@ import Testing
         platform.model.advance(by: .seconds(61))
         try await platform.workers.drain()
         let places = try await platform.tickets.types.availability(of: event).capacity
-        #expect(places.held == 0 && places.available == 100)
+        #expect(places.held == 0)
+        #expect(places.available == 100)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -202,7 +204,8 @@ import Testing
         try await platform.pass(.seconds(700))
         try await expectEqual(reserve(1, "e").status, 201)
         let used = try await platform.tickets.promoCodes.list(of: event, for: organizer, PageRequest()).items[0]
-        #expect(used.discount == 99 && used.tickets == 3)
+        #expect(used.discount == 99)
+        #expect(used.tickets == 3)
         try await expectEqual(platform.breaches(), [])
     }
 

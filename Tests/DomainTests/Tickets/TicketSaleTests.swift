@@ -23,13 +23,19 @@ import Testing
         try await expectEqual(platform.status(of: reserved), .held)
         expect(reserved.codes.isEmpty)
         let held = try await platform.tickets.types.availability(of: event)
-        #expect(held.capacity.held == 3 && held.capacity.available == 7 && held.capacity.sold == 0)
+        #expect(held.capacity.held == 3)
+        #expect(held.capacity.available == 7)
+        #expect(held.capacity.sold == 0)
         let paid = try await platform.pay(reserved, key: "a")
-        #expect(paid.status == 200 && paid.codes.count == 3)
+        #expect(paid.status == 200)
+        #expect(paid.codes.count == 3)
         try await expectEqual(platform.available(), 100_000 - 2_900)
         let sold = try await platform.tickets.types.availability(of: event)
-        #expect(sold.capacity.sold == 3 && sold.capacity.held == 0 && sold.capacity.available == 7)
-        #expect(sold.types.map(\.places.sold) == [2, 1] && sold.types.map(\.places.available) == [7, 3])
+        #expect(sold.capacity.sold == 3)
+        #expect(sold.capacity.held == 0)
+        #expect(sold.capacity.available == 7)
+        #expect(sold.types.map(\.places.sold) == [2, 1])
+        #expect(sold.types.map(\.places.available) == [7, 3])
         let own = try await platform.tickets.holders.list(of: buyer, PageRequest()).items
         #expect(Set(own.compactMap(\.code)) == Set(paid.codes))
         #expect(own.map(\.ticket.price.amount).sorted() == [500, 1_200, 1_200])
@@ -61,7 +67,8 @@ import Testing
         let (many, few) = (try await platform.type(of: event), try await platform.type(of: event, quantity: 1))
         try await expectEqual(platform.reserve([(many, 2), (few, 2)], at: event, key: "a").refusal, "sold-out")
         let left = try await platform.tickets.types.availability(of: event)
-        #expect(left.types.map(\.places.available) == [nil, 1] && left.capacity.size == nil)
+        #expect(left.types.map(\.places.available) == [nil, 1])
+        #expect(left.capacity.size == nil)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -72,7 +79,8 @@ import Testing
             for _ in 0..<30 { group.addTask { try await platform.reserve([(type, 3)], at: event, key: "a") } }
             return try await group.reduce(into: [IdempotentResult]()) { $0.append($1) }
         }
-        #expect(Set(concluded.map(\.conclusion)).count == 1 && concluded.filter { !$0.isReplay }.count == 1)
+        #expect(Set(concluded.map(\.conclusion)).count == 1)
+        #expect(concluded.filter { !$0.isReplay }.count == 1)
         try await expectEqual(platform.tickets.types.availability(of: event).capacity.held, 3)
         try await expectEqual(
             platform.reserve([(type, 97)], at: event, by: UserID(8), key: "b").refusal,
@@ -106,7 +114,8 @@ import Testing
         try await platform.pass(.seconds(3))
         try await expectEqual(platform.status(of: reserved), .expired)
         let late = await #expect(throws: DomainError.self) { try await platform.pay(reserved, key: "late") }
-        #expect(late?.code == "hold-expired" && late?.kind == .gone)
+        #expect(late?.code == "hold-expired")
+        #expect(late?.kind == .gone)
         try await expectEqual(platform.reserve([(type, 2)], at: event, by: UserID(8), key: "c").status, 201)
         try await expectEqual(platform.available(), 100_000)
         try await expectEqual(platform.breaches(), [])
@@ -143,7 +152,8 @@ import Testing
         }
         try await platform.pass(.seconds(2))
         let places = try await platform.tickets.types.availability(of: event).capacity
-        #expect(places.held == 0 && places.available == 40 - places.sold)
+        #expect(places.held == 0)
+        #expect(places.available == 40 - places.sold)
         try await expectEqual(platform.available(), 100_000 - 5 * places.sold)
         try await expectEqual(platform.breaches(), [])
     }
@@ -334,7 +344,9 @@ import Testing
         platform.model.settle()
         try await platform.pass(.seconds(700))
         let places = try await platform.tickets.types.availability(of: event).capacity
-        #expect(places.sold == paid && places.held == 0 && places.available == 12 - paid)
+        #expect(places.sold == paid)
+        #expect(places.held == 0)
+        #expect(places.available == 12 - paid)
         try await expectEqual(platform.breaches(), [])
     }
 }

@@ -66,7 +66,9 @@ import Testing
         try await platform.pass(.seconds(86_401))
         try await expectEqual(statuses(third), [.ended])
         let places = try await platform.tickets.types.availability(of: event).capacity
-        #expect(places.available == 1 && places.returned == 0 && places.sold == 1)
+        #expect(places.available == 1)
+        #expect(places.returned == 0)
+        #expect(places.sold == 1)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -211,6 +213,7 @@ import Testing
         for _ in 0..<20 { try await platform.pass(.seconds(30)) }
         try await expectEqual(platform.breaches(), [])
         let places = try await platform.tickets.types.availability(of: event).capacity
-        #expect(places.held == 0 && places.returned == 0)
+        #expect(places.held == 0)
+        #expect(places.returned == 0)
     }
 }

@@ -38,7 +38,8 @@ import Testing
         journal.setFloors(Timestamp(20), requestedAfter: earlier)
         #expect(writes(journal, after: 99) == nil)
         journal.setFloors(Timestamp(30), requestedAfter: journal.resets)
-        #expect(writes(journal, after: 29) == nil && writes(journal, after: 30) == [])
+        #expect(writes(journal, after: 29) == nil)
+        #expect(writes(journal, after: 30) == [])
     }
 
     @Test(arguments: [0, 100, 1_000])

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -59,9 +60,9 @@ struct ChangeScanTests {
         try machine.step(once(at: 20, draft(.delete("b"), .delete("never"), .add("n", 1))))
         try machine.step(once(at: 30, draft(.put("c", "1"))))
         try machine.step(once(at: 101, draft(.put("a", "2"), .add("n", 5))))
-        #expect(reported(try machine.changes(request(after: 0))) == ["a=1@10", "b=gone@20", "n=2@20", "c=1@30"])
-        #expect(reported(try machine.changes(request(after: 20))) == ["c=1@30"])
-        #expect(reported(try machine.changes(request(after: 30))) == [])
+        expectEqual(reported(try machine.changes(request(after: 0))), ["a=1@10", "b=gone@20", "n=2@20", "c=1@30"])
+        expectEqual(reported(try machine.changes(request(after: 20))), ["c=1@30"])
+        expectEqual(reported(try machine.changes(request(after: 30))), [])
     }
 
     @Test("A commit too large for one response is continued before later commits")
@@ -72,12 +73,15 @@ struct ChangeScanTests {
         var request = request(after: 0, limit: ScanLimit(bytes: 150))
         let first = try machine.changes(request)
         #expect(first.entries.map(\.key) == [bytes("a"), bytes("b")])
-        #expect(!first.isWhole && first.through == 10)
+        #expect(!first.isWhole)
+        #expect(first.through == 10)
         request.through = first.through
         request.from = .init(timestamp: 10, key: bytes("b"))
         let second = try machine.changes(request)
-        #expect(reported(second) == ["c=\(value)@10"] && second.isWhole && second.through == 10)
-        #expect(reported(try machine.changes(self.request(after: 10))) == ["b=later@20"])
+        #expect(reported(second) == ["c=\(value)@10"])
+        #expect(second.isWhole)
+        #expect(second.through == 10)
+        expectEqual(reported(try machine.changes(self.request(after: 10))), ["b=later@20"])
     }
 
     @Test(

@@ -41,7 +41,8 @@ import Testing
             #expect(all.entries.map(\.key) == [Self.c, Self.b, Self.a])
             #expect(all.entries.map(\.timestamp) == [first, second, third])
             #expect(all.entries.map(\.entry?.content) == [.bytes([1]), .counter(5), nil])
-            #expect(all.isComplete && all.next > third)
+            #expect(all.isComplete)
+            #expect(all.next > third)
             try expectEqual(changes(started, after: all.next, at: node).get().entries, [])
         }
         // With the smallest pages, commits stay whole and no change is reported early.
@@ -64,7 +65,8 @@ import Testing
         let first = try started.committed([.init(key: Self.c, .put([1])), .init(key: Self.a, .put([1]))])
         let second = try started.committed([.init(key: Self.a, .put([2]))])
         let all = try changes(started, after: start, in: ranges).get()
-        #expect(all.entries.map(\.key) == [Self.c, Self.a] && all.entries.map(\.timestamp) == [first, second])
+        #expect(all.entries.map(\.key) == [Self.c, Self.a])
+        #expect(all.entries.map(\.timestamp) == [first, second])
         // Only a write in one of the ranges wakes the consumer.
         let change = try changes(started, after: all.next, wait: .seconds(20), in: ranges) {
             _ = try started.committed([.init(key: Self.b, .put([2]))])
@@ -80,7 +82,8 @@ import Testing
         let start = try started.timestamp()
         let before = started.cluster.nanoseconds
         let nothing = try changes(started, after: start, wait: .seconds(3)).get()
-        #expect(nothing.entries == [] && nothing.next > start)
+        #expect(nothing.entries == [])
+        #expect(nothing.next > start)
         #expect((2_900...3_500).contains((started.cluster.nanoseconds - before) / 1_000_000))
         var version: Timestamp?
         let something = try changes(started, after: nothing.next, wait: .seconds(30)) {
@@ -229,7 +232,7 @@ import Testing
         for key in [Self.a, Self.b, Self.c] {
             let leaders = cluster.ids.filter { cluster.loop($0.rawValue).view.leads(key) }
             let home = try #require(cluster.loop(1).routing.partition(of: key))
-            #expect(leaders == [try #require(cluster.loop(1).store.leader(of: home))])
+            expectEqual(leaders, [try #require(cluster.loop(1).store.leader(of: home))])
         }
         let before = try started.timestamp()
         cluster.run(milliseconds: 5_000)

@@ -105,7 +105,8 @@ struct HistoryTests {
                 _ = try started.committed([.init(key: Self.a, .put([round]))])
                 committedAt = started.cluster.nanoseconds
             }
-            #expect(changes.entries.count == 1 && started.cluster.nanoseconds - committedAt < 30_000_000)
+            #expect(changes.entries.count == 1)
+            #expect(started.cluster.nanoseconds - committedAt < 30_000_000)
             cursor = changes.next
         }
         started.cluster.end()
@@ -134,7 +135,8 @@ struct HistoryTests {
         for (old, new) in zip(plain, [PartitionRequest.changes(changes), .scan(range, at: 8, limit: limit)]) {
             try expectEqual(PartitionRequest(encoded: new.encoded()), new)
             let differences = try zip(old.encoded(), new.encoded()).filter { $0 != $1 }
-            #expect(differences.count == 1 && differences[0].1 > 12)
+            try #require(differences.count == 1)
+            #expect(differences[0].1 > 12)
         }
     }
 }

@@ -56,7 +56,8 @@ import Testing
                 let values = (first..<first + 12).compactMap { rows[key($0)] }
                 var hasRow = try isReversed ? iterator.seekToLast() : iterator.seekToFirst()
                 for value in isReversed ? values.reversed() : values {
-                    try #require(hasRow && iterator.value == value)
+                    try #require(hasRow)
+                    try #require(iterator.value == value)
                     hasRow = try isReversed ? iterator.previous() : iterator.next()
                 }
                 #expect(!hasRow)

@@ -1,4 +1,5 @@
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -16,12 +17,12 @@ struct EngineCheckpointTests {
         try fixture.engine.flush()
 
         let copy = try fixture.open(beside: "copy")
-        #expect(try copy.contents() == letters("abc"))
+        try expectEqual(copy.contents(), letters("abc"))
         try copy.put(letters("z"))
         try copy.flush()
         try copy.close()
-        #expect(try fixture.engine.contents() == letters("c"))
-        #expect(try fixture.open(beside: "copy").contents() == letters("abcz"))
+        try expectEqual(fixture.engine.contents(), letters("c"))
+        try expectEqual(fixture.open(beside: "copy").contents(), letters("abcz"))
     }
 
     @Test("A checkpoint's contents are also durable in the engine", arguments: EngineKind.allCases)
@@ -29,10 +30,10 @@ struct EngineCheckpointTests {
         let fixture = try EngineFixture(kind)
         try fixture.engine.put(letters("a"))
         try fixture.engine.checkpoint(into: fixture.path("copy"))
-        #expect(try fixture.engine.persistedText("a") == "a")
+        try expectEqual(fixture.engine.persistedText("a"), "a")
         try fixture.engine.put(letters("b"))
         try fixture.crash()
-        #expect(try fixture.engine.contents() == letters("a"))
+        try expectEqual(fixture.engine.contents(), letters("a"))
     }
 
     @Test("A directory that exists is left alone", arguments: EngineKind.allCases)
@@ -44,6 +45,6 @@ struct EngineCheckpointTests {
         #expect(throws: EngineError.exists(fixture.path("copy"))) {
             try fixture.engine.checkpoint(into: fixture.path("copy"))
         }
-        #expect(try fixture.open(beside: "copy").contents() == letters("a"))
+        try expectEqual(fixture.open(beside: "copy").contents(), letters("a"))
     }
 }

@@ -1,4 +1,5 @@
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -15,11 +16,11 @@ struct EngineDurabilityTests {
         try fixture.engine.put("changed", "new")
         try fixture.engine.delete("kept")
         try fixture.crash()
-        #expect(try fixture.engine.contents() == [Pair("changed", "old"), Pair("kept", "1")])
+        try expectEqual(fixture.engine.contents(), [Pair("changed", "old"), Pair("kept", "1")])
         try fixture.engine.put("after", "1")
         try fixture.engine.flush()
         try fixture.crash()
-        #expect(try fixture.engine.contents() == [Pair("after", "1"), Pair("changed", "old"), Pair("kept", "1")])
+        try expectEqual(fixture.engine.contents(), [Pair("after", "1"), Pair("changed", "old"), Pair("kept", "1")])
     }
 
     @Test("A crash of an engine that was never flushed leaves an empty one", arguments: EngineKind.allCases)
@@ -27,7 +28,7 @@ struct EngineDurabilityTests {
         let fixture = try EngineFixture(kind)
         try fixture.engine.put("a", "1")
         try fixture.crash()
-        #expect(try fixture.engine.contents() == [])
+        try expectEqual(fixture.engine.contents(), [])
     }
 
     @Test("Closing flushes nothing", arguments: EngineKind.allCases)
@@ -37,26 +38,26 @@ struct EngineDurabilityTests {
         try fixture.engine.flush()
         try fixture.engine.put("b", "1")
         try fixture.reopen()
-        #expect(try fixture.engine.contents() == [Pair("a", "1")])
+        try expectEqual(fixture.engine.contents(), [Pair("a", "1")])
     }
 
     @Test("The persisted value follows the flushes, not the writes", arguments: EngineKind.allCases)
     func persistedValue(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
-        #expect(try fixture.engine.persistedText("applied") == nil)
+        try expectNil(fixture.engine.persistedText("applied"))
         try fixture.engine.put("applied", "1")
-        #expect(try fixture.engine.text("applied") == "1")
-        #expect(try fixture.engine.persistedText("applied") == nil)
+        try expectEqual(fixture.engine.text("applied"), "1")
+        try expectNil(fixture.engine.persistedText("applied"))
         try fixture.engine.flush()
-        #expect(try fixture.engine.persistedText("applied") == "1")
+        try expectEqual(fixture.engine.persistedText("applied"), "1")
         try fixture.engine.put("applied", "2")
-        #expect(try fixture.engine.persistedText("applied") == "1")
+        try expectEqual(fixture.engine.persistedText("applied"), "1")
         try fixture.crash()
-        #expect(try fixture.engine.persistedText("applied") == "1")
+        try expectEqual(fixture.engine.persistedText("applied"), "1")
         try fixture.engine.put("applied", "3")
-        #expect(try fixture.engine.persistedText("applied") == "1")
+        try expectEqual(fixture.engine.persistedText("applied"), "1")
         try fixture.engine.flush()
-        #expect(try fixture.engine.persistedText("applied") == "3")
+        try expectEqual(fixture.engine.persistedText("applied"), "3")
     }
 
     @Test("Deletions too reach the persisted value only when flushed", arguments: EngineKind.allCases)
@@ -66,12 +67,12 @@ struct EngineDurabilityTests {
         try engine.flush()
         try engine.delete("a")
         try engine.delete(range("b", "c"))
-        #expect(try engine.contents() == [])
-        #expect(try engine.persistedText("a") == "a")
-        #expect(try engine.persistedText("b") == "b")
+        try expectEqual(engine.contents(), [])
+        try expectEqual(engine.persistedText("a"), "a")
+        try expectEqual(engine.persistedText("b"), "b")
         try engine.flush()
-        #expect(try engine.persistedText("a") == nil)
-        #expect(try engine.persistedText("b") == nil)
+        try expectNil(engine.persistedText("a"))
+        try expectNil(engine.persistedText("b"))
     }
 
     @Test("An open engine locks its directory; a closed engine rejects all calls", arguments: EngineKind.allCases)
@@ -103,7 +104,7 @@ struct EngineDurabilityTests {
         expectInUse(engine, by: try engine.snapshot())
         expectInUse(engine, by: try engine.iterator())
         expectInUse(engine, by: try engine.makeSortedFile())
-        #expect(try engine.text("a") == "1")
+        try expectEqual(engine.text("a"), "1")
         try engine.close()
     }
 

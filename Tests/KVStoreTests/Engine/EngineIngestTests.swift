@@ -1,4 +1,5 @@
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -14,13 +15,13 @@ struct EngineIngestTests {
         try fixture.engine.replace(range("b", "e"), by: [Pair("!applied", "90"), Pair("bb", "new"), Pair("d", "new")])
         let expected =
             [Pair("!applied", "90"), Pair("a", "a"), Pair("bb", "new"), Pair("d", "new")] + letters("ef")
-        #expect(try fixture.engine.contents() == expected)
-        #expect(try fixture.engine.reversedContents() == expected.reversed())
-        #expect(try fixture.engine.text("c") == nil)
-        #expect(try fixture.engine.persistedText("!applied") == "90")
-        #expect(try before.contents() == [Pair("!applied", "7")] + letters("abcdef"))
+        try expectEqual(fixture.engine.contents(), expected)
+        try expectEqual(fixture.engine.reversedContents(), expected.reversed())
+        try expectNil(fixture.engine.text("c"))
+        try expectEqual(fixture.engine.persistedText("!applied"), "90")
+        try expectEqual(before.contents(), [Pair("!applied", "7")] + letters("abcdef"))
         try fixture.crash()
-        #expect(try fixture.engine.contents() == expected)
+        try expectEqual(fixture.engine.contents(), expected)
     }
 
     @Test("It makes earlier writes durable, also those to other keys", arguments: EngineKind.allCases)
@@ -30,7 +31,7 @@ struct EngineIngestTests {
         try fixture.engine.replace(range("m", "n"), by: letters("m"))
         try fixture.engine.put("b", "lost")
         try fixture.crash()
-        #expect(try fixture.engine.contents() == letters("amz"))
+        try expectEqual(fixture.engine.contents(), letters("amz"))
     }
 
     @Test("Deletions go before entries, whichever was called first", arguments: EngineKind.allCases)
@@ -44,7 +45,7 @@ struct EngineIngestTests {
         try file.delete(range("a", "a"))
         try file.finish()
         try engine.ingest(file)
-        #expect(try engine.contents() == [Pair("b", "new")])
+        try expectEqual(engine.contents(), [Pair("b", "new")])
     }
 
     @Test("Later writes override it, and it overrides earlier ones", arguments: EngineKind.allCases)
@@ -53,12 +54,12 @@ struct EngineIngestTests {
         for round in 0..<5 {
             try fixture.engine.put(letters("abc"))
             try fixture.engine.replace(range("a", "c"), by: [Pair("a", "\(round)")])
-            #expect(try fixture.engine.contents() == [Pair("a", "\(round)"), Pair("c", "c")])
+            try expectEqual(fixture.engine.contents(), [Pair("a", "\(round)"), Pair("c", "c")])
             try fixture.engine.delete("a")
             try fixture.engine.put("b", "\(round)")
-            #expect(try fixture.engine.contents() == [Pair("b", "\(round)"), Pair("c", "c")])
+            try expectEqual(fixture.engine.contents(), [Pair("b", "\(round)"), Pair("c", "c")])
             try fixture.crash()
-            #expect(try fixture.engine.contents() == [Pair("a", "\(round)"), Pair("c", "c")])
+            try expectEqual(fixture.engine.contents(), [Pair("a", "\(round)"), Pair("c", "c")])
         }
     }
 
@@ -70,14 +71,14 @@ struct EngineIngestTests {
         try deletion.delete(range("a", "c"))
         try deletion.finish()
         try fixture.engine.ingest(deletion)
-        #expect(try fixture.engine.contents() == letters("c"))
+        try expectEqual(fixture.engine.contents(), letters("c"))
         let addition = try fixture.engine.makeSortedFile()
         try addition.put([], [])
         try addition.put(bytes("b"), bytes("b"))
         try addition.finish()
         try fixture.engine.ingest(addition)
         try fixture.crash()
-        #expect(try fixture.engine.contents() == [Pair("", "")] + letters("bc"))
+        try expectEqual(fixture.engine.contents(), [Pair("", "")] + letters("bc"))
     }
 
     @Test("Keys must ascend, and a file must hold something", arguments: EngineKind.allCases)
@@ -90,7 +91,7 @@ struct EngineIngestTests {
         let empty = try engine.makeSortedFile()
         try empty.delete(range("a", "a"))
         #expect(throws: EngineError.emptyFile) { try empty.finish() }
-        #expect(try engine.contents() == [])
+        try expectEqual(engine.contents(), [])
     }
 
     @Test("A file that was not ingested is invisible, before and after a crash", arguments: EngineKind.allCases)
@@ -103,11 +104,11 @@ struct EngineIngestTests {
         try finished.finish()
         let unfinished = try fixture.engine.makeSortedFile()
         try unfinished.put(bytes("c"), [])
-        #expect(try fixture.engine.contents() == letters("a"))
+        try expectEqual(fixture.engine.contents(), letters("a"))
         try fixture.crash()
-        #expect(try fixture.engine.contents() == letters("a"))
+        try expectEqual(fixture.engine.contents(), letters("a"))
         try fixture.engine.replace(range("a", "b"), by: letters("d"))
-        #expect(try fixture.engine.contents() == letters("d"))
+        try expectEqual(fixture.engine.contents(), letters("d"))
     }
 
     @Test("Ten thousand entries replace ten thousand", arguments: EngineKind.allCases)
@@ -118,8 +119,8 @@ struct EngineIngestTests {
         }
         for chunk in pairs("old", by: 2).reversed() { try fixture.engine.put([chunk]) }
         try fixture.engine.replace(range("k", "l"), by: pairs("new", by: 3))
-        #expect(try fixture.engine.contents() == pairs("new", by: 3))
+        try expectEqual(fixture.engine.contents(), pairs("new", by: 3))
         try fixture.crash()
-        #expect(try fixture.engine.reversedContents() == pairs("new", by: 3).reversed())
+        try expectEqual(fixture.engine.reversedContents(), pairs("new", by: 3).reversed())
     }
 }

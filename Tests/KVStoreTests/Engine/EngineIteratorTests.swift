@@ -1,4 +1,5 @@
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -17,16 +18,16 @@ struct EngineIteratorTests {
     @Test("Forwards and backwards, over all keys and over a range", arguments: EngineKind.allCases)
     func directions(kind: EngineKind) throws {
         let engine = try makeEngine(kind)
-        #expect(try engine.contents() == letters("bdfh"))
-        #expect(try engine.reversedContents() == letters("hfdb"))
-        #expect(try engine.contents(range("d", "h")) == letters("df"))
-        #expect(try engine.reversedContents(range("d", "h")) == letters("fd"))
-        #expect(try engine.contents(range("c", "g")) == letters("df"))
-        #expect(try engine.reversedContents(range("a", "z")) == letters("hfdb"))
-        #expect(try engine.contents(range("i", "z")) == [])
-        #expect(try engine.reversedContents(range("a", "b")) == [])
-        #expect(try engine.contents(range("d", "d")) == [])
-        #expect(try engine.contents(range("", "c")) == letters("b"))
+        try expectEqual(engine.contents(), letters("bdfh"))
+        try expectEqual(engine.reversedContents(), letters("hfdb"))
+        try expectEqual(engine.contents(range("d", "h")), letters("df"))
+        try expectEqual(engine.reversedContents(range("d", "h")), letters("fd"))
+        try expectEqual(engine.contents(range("c", "g")), letters("df"))
+        try expectEqual(engine.reversedContents(range("a", "z")), letters("hfdb"))
+        try expectEqual(engine.contents(range("i", "z")), [])
+        try expectEqual(engine.reversedContents(range("a", "b")), [])
+        try expectEqual(engine.contents(range("d", "d")), [])
+        try expectEqual(engine.contents(range("", "c")), letters("b"))
     }
 
     @Test("Writes stay visible however often the engine is read", arguments: EngineKind.allCases)
@@ -34,7 +35,7 @@ struct EngineIteratorTests {
         let engine = try makeEngine(kind)
         for _ in 0..<20 { #expect(try engine.contents() == letters("bdfh")) }
         try engine.put(letters("c"))
-        #expect(try engine.contents() == letters("bcdfh"))
+        try expectEqual(engine.contents(), letters("bcdfh"))
     }
 
     @Test(
@@ -47,9 +48,9 @@ struct EngineIteratorTests {
     )
     func seeks(kind: EngineKind, seek: (key: String, after: String?, before: String?)) throws {
         let iterator = try makeEngine(kind).iterator(over: range("c", "h"))
-        try #require(try iterator.seek(atOrAfter: bytes(seek.key)) == (seek.after != nil))
+        try requireComparison(iterator.seek(atOrAfter: bytes(seek.key)), ==, (seek.after != nil))
         if let after = seek.after { #expect(iterator.key == bytes(after)) }
-        try #require(try iterator.seek(atOrBefore: bytes(seek.key)) == (seek.before != nil))
+        try requireComparison(iterator.seek(atOrBefore: bytes(seek.key)), ==, (seek.before != nil))
         if let before = seek.before { #expect(iterator.value == bytes(before)) }
     }
 
@@ -83,7 +84,10 @@ struct EngineIteratorTests {
         var seen: [Pair] = []
         repeat { seen.append(Pair(iterator.key, iterator.value)) } while try iterator.next()
         #expect(seen == letters("bdfh"))
-        #expect(try engine.contents() == [Pair("b", "replaced"), Pair("c", "c"), Pair("d", "changed"), Pair("e", "e")])
+        try expectEqual(
+            engine.contents(),
+            [Pair("b", "replaced"), Pair("c", "c"), Pair("d", "changed"), Pair("e", "e")]
+        )
     }
 
     @Test("An iterator over an empty engine is invalid", arguments: EngineKind.allCases)

@@ -1,4 +1,5 @@
 import KVStore
+import TestAssertions
 import TestTier
 import Testing
 
@@ -77,7 +78,7 @@ private struct ModelRun {
     private mutating func recover() throws {
         let number = RandomHistory.number(in: try fixture.engine.value(of: RandomHistory.indexKey))
         let survivor = try #require(version(after: number), "step \(number) of \(firstNumber)...\(lastNumber)")
-        #expect(try fixture.engine.contents() == survivor.contents())
+        try expectEqual(fixture.engine.contents(), survivor.contents())
         // The steps that were lost are not repeated; the new ones have numbers of their own.
         versions = [survivor]
         firstNumber = number
@@ -108,7 +109,7 @@ private struct ModelRun {
         let name = "checkpoint-\(checkpointCount)"
         try fixture.engine.checkpoint(into: fixture.path(name))
         promise(upTo: lastNumber)
-        #expect(try fixture.open(beside: name).contents() == current.contents())
+        try expectEqual(fixture.open(beside: name).contents(), current.contents())
     }
 
     private mutating func takeSnapshot(_ snapshot: any EngineSnapshot) {
@@ -119,10 +120,10 @@ private struct ModelRun {
     private mutating func checkSnapshot() throws {
         guard let (snapshot, model) = snapshots.randomElement(using: &random) else { return }
         let range = history.range()
-        #expect(try snapshot.contents() == model.contents())
-        #expect(try snapshot.reversedContents(range) == model.contents(range).reversed())
+        try expectEqual(snapshot.contents(), model.contents())
+        try expectEqual(snapshot.reversedContents(range), model.contents(range).reversed())
         let key = history.key()
-        #expect(try snapshot.value(of: key) == model.entries[key])
+        try expectEqual(snapshot.value(of: key), model.entries[key])
     }
 
     /// Checks the previous iterator's view and opens another for later.
@@ -142,8 +143,8 @@ private struct ModelRun {
 
     private mutating func checkScan() throws {
         let range = Bool.random(using: &random) ? history.range() : nil
-        #expect(try fixture.engine.contents(range) == current.contents(range))
-        #expect(try fixture.engine.reversedContents(range) == current.contents(range).reversed())
+        try expectEqual(fixture.engine.contents(range), current.contents(range))
+        try expectEqual(fixture.engine.reversedContents(range), current.contents(range).reversed())
     }
 
     private mutating func checkSeeks() throws {
@@ -154,9 +155,9 @@ private struct ModelRun {
             let key = history.key()
             let after = expected.first { !$0.key.lexicographicallyPrecedes(key) }
             let before = expected.last { !key.lexicographicallyPrecedes($0.key) }
-            try #require(try iterator.seek(atOrAfter: key) == (after != nil))
+            try requireComparison(iterator.seek(atOrAfter: key), ==, (after != nil))
             if let after { #expect(Pair(iterator.key, iterator.value) == after) }
-            try #require(try iterator.seek(atOrBefore: key) == (before != nil))
+            try requireComparison(iterator.seek(atOrBefore: key), ==, (before != nil))
             if let before { #expect(Pair(iterator.key, iterator.value) == before) }
         }
     }
@@ -173,8 +174,8 @@ private struct ModelRun {
 
     private mutating func checkValue() throws {
         let key = history.key()
-        #expect(try fixture.engine.value(of: key) == current.entries[key])
-        #expect(try fixture.engine.withValue(of: key) { $0.count } == current.entries[key]?.count)
+        try expectEqual(fixture.engine.value(of: key), current.entries[key])
+        try expectEqual(fixture.engine.withValue(of: key) { $0.count }, current.entries[key]?.count)
     }
 
     /// Marks the step as durable: no crash may lose it.

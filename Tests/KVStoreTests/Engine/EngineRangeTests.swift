@@ -1,4 +1,5 @@
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -11,10 +12,10 @@ struct EngineRangeTests {
         try engine.put(letters("abcde"))
         if flushed { try engine.flush() }
         try engine.delete(range("b", "d"))
-        #expect(try engine.contents() == letters("ade"))
-        #expect(try engine.reversedContents() == letters("eda"))
-        #expect(try engine.text("c") == nil)
-        #expect(try engine.text("d") == "d")
+        try expectEqual(engine.contents(), letters("ade"))
+        try expectEqual(engine.reversedContents(), letters("eda"))
+        try expectNil(engine.text("c"))
+        try expectEqual(engine.text("d"), "d")
     }
 
     @Test("Bounds need not be existing keys", arguments: EngineKind.allCases)
@@ -22,7 +23,7 @@ struct EngineRangeTests {
         let engine = try EngineFixture(kind).engine
         try engine.put([Pair("a", "1"), Pair("ab", "2"), Pair("b", "3"), Pair("ba", "4")])
         try engine.delete(KeyRange(bytes("a") + [0], bytes("b") + [0]))
-        #expect(try engine.contents() == [Pair("a", "1"), Pair("ba", "4")])
+        try expectEqual(engine.contents(), [Pair("a", "1"), Pair("ba", "4")])
     }
 
     @Test("An empty range deletes nothing", arguments: EngineKind.allCases)
@@ -30,7 +31,7 @@ struct EngineRangeTests {
         let engine = try EngineFixture(kind).engine
         try engine.put(letters("abc"))
         try engine.delete(range("b", "b"))
-        #expect(try engine.contents() == letters("abc"))
+        try expectEqual(engine.contents(), letters("abc"))
     }
 
     @Test("A range may begin with the empty key", arguments: EngineKind.allCases)
@@ -38,7 +39,7 @@ struct EngineRangeTests {
         let engine = try EngineFixture(kind).engine
         try engine.put([Pair("", "empty")] + letters("ab"))
         try engine.delete(range("", "b"))
-        #expect(try engine.contents() == letters("b"))
+        try expectEqual(engine.contents(), letters("b"))
     }
 
     @Test("Keys come back when they are put again, over crash and compaction", arguments: EngineKind.allCases)
@@ -51,7 +52,7 @@ struct EngineRangeTests {
             try fixture.engine.put("c", "\(round)")
             try fixture.engine.flush()
             try fixture.crash()
-            #expect(try fixture.engine.contents() == [Pair("c", "\(round)"), Pair("f", "f")])
+            try expectEqual(fixture.engine.contents(), [Pair("c", "\(round)"), Pair("f", "f")])
         }
     }
 }

@@ -1,4 +1,5 @@
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -18,13 +19,13 @@ struct EngineSnapshotTests {
         try engine.replace(range("a", "z"), by: letters("x"))
         try engine.flush()
 
-        #expect(try snapshot.contents() == letters("abc"))
-        #expect(try snapshot.reversedContents() == letters("cba"))
-        #expect(try snapshot.text("a") == "a")
-        #expect(try snapshot.text("d") == nil)
-        #expect(try snapshot.contents(range("b", "c")) == letters("b"))
-        #expect(try later.contents() == [Pair("a", "changed"), Pair("c", "c"), Pair("d", "d")])
-        #expect(try engine.contents() == letters("x"))
+        try expectEqual(snapshot.contents(), letters("abc"))
+        try expectEqual(snapshot.reversedContents(), letters("cba"))
+        try expectEqual(snapshot.text("a"), "a")
+        try expectNil(snapshot.text("d"))
+        try expectEqual(snapshot.contents(range("b", "c")), letters("b"))
+        try expectEqual(later.contents(), [Pair("a", "changed"), Pair("c", "c"), Pair("d", "d")])
+        try expectEqual(engine.contents(), letters("x"))
     }
 
     @Test("An iterator keeps its snapshot's state when the snapshot is released", arguments: EngineKind.allCases)
@@ -55,14 +56,15 @@ struct EngineSnapshotTests {
                 group.addTask {
                     for _ in 0..<400 {
                         let snapshot = try engine.snapshot()
-                        #expect(try snapshot.text("left") == snapshot.text("right"))
+                        try expectEqual(snapshot.text("left"), snapshot.text("right"))
                         let values = try engine.contents().map(\.value)
-                        #expect(values.count == 2 && values.first == values.last)
+                        #expect(values.count == 2)
+                        #expect(values.first == values.last)
                     }
                 }
             }
             try await group.waitForAll()
         }
-        #expect(try engine.text("left") == "400")
+        try expectEqual(engine.text("left"), "400")
     }
 }

@@ -1,4 +1,5 @@
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -8,15 +9,15 @@ struct EngineWriteTests {
     @Test("A key has the value it was given last", arguments: EngineKind.allCases)
     func overwriting(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
-        #expect(try engine.text("a") == nil)
+        try expectNil(engine.text("a"))
         try engine.put("a", "1")
-        #expect(try engine.text("a") == "1")
+        try expectEqual(engine.text("a"), "1")
         try engine.put("a", "2")
-        #expect(try engine.text("a") == "2")
+        try expectEqual(engine.text("a"), "2")
         try engine.delete("a")
-        #expect(try engine.text("a") == nil)
+        try expectNil(engine.text("a"))
         try engine.delete("a")
-        #expect(try engine.contents() == [])
+        try expectEqual(engine.contents(), [])
     }
 
     @Test("In a batch the later operation wins", arguments: EngineKind.allCases)
@@ -32,7 +33,7 @@ struct EngineWriteTests {
         batch.delete(bytes("e"))
         batch.put(bytes("e"), bytes("e"))
         try engine.write(batch)
-        #expect(try engine.contents() == [Pair("b", "new"), Pair("d", "d"), Pair("e", "e")])
+        try expectEqual(engine.contents(), [Pair("b", "new"), Pair("d", "d"), Pair("e", "e")])
     }
 
     @Test("An empty batch changes nothing", arguments: EngineKind.allCases)
@@ -40,7 +41,7 @@ struct EngineWriteTests {
         let engine = try EngineFixture(kind).engine
         try engine.put("a", "1")
         try engine.write(WriteBatch())
-        #expect(try engine.contents() == [Pair("a", "1")])
+        try expectEqual(engine.contents(), [Pair("a", "1")])
     }
 
     @Test("Every byte string is a key and a value, and survives a crash once flushed", arguments: EngineKind.allCases)
@@ -53,8 +54,8 @@ struct EngineWriteTests {
         let pairs = ascending.enumerated().map { Pair($1, ascending[ascending.count - 1 - $0]) }
         try fixture.engine.put(pairs.reversed())
         for _ in 0..<2 {
-            #expect(try fixture.engine.contents() == pairs)
-            #expect(try fixture.engine.reversedContents() == pairs.reversed())
+            try expectEqual(fixture.engine.contents(), pairs)
+            try expectEqual(fixture.engine.reversedContents(), pairs.reversed())
             for pair in pairs { #expect(try fixture.engine.value(of: pair.key) == pair.value) }
             try fixture.engine.flush()
             try fixture.crash()
@@ -65,9 +66,9 @@ struct EngineWriteTests {
     func emptyValue(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         try engine.put("a", "")
-        #expect(try engine.value(of: bytes("a")) == [])
-        #expect(try engine.withValue(of: bytes("a")) { $0.count } == 0)
-        #expect(try engine.withValue(of: bytes("b")) { $0.count } == nil)
+        try expectEqual(engine.value(of: bytes("a")), [])
+        try expectEqual(engine.withValue(of: bytes("a")) { $0.count }, 0)
+        try expectNil(engine.withValue(of: bytes("b")) { $0.count })
     }
 
     @Test("Values of megabytes come back whole", arguments: EngineKind.allCases)
@@ -76,11 +77,11 @@ struct EngineWriteTests {
         var random = SplitMix(seed: 1)
         let value = random.bytes(8 << 20)
         try fixture.engine.put([Pair(bytes("large"), value), Pair("small", "s")])
-        #expect(try fixture.engine.value(of: bytes("large")) == value)
+        try expectEqual(fixture.engine.value(of: bytes("large")), value)
         try fixture.engine.flush()
         try fixture.crash()
-        #expect(try fixture.engine.value(of: bytes("large")) == value)
-        #expect(try fixture.engine.text("small") == "s")
+        try expectEqual(fixture.engine.value(of: bytes("large")), value)
+        try expectEqual(fixture.engine.text("small"), "s")
     }
 
     @Test("Sizes beyond the limits are refused, and nothing is written", arguments: EngineKind.allCases)
@@ -88,7 +89,7 @@ struct EngineWriteTests {
         let engine = try EngineFixture(kind).engine
         let longestKey = [UInt8](repeating: 7, count: EngineLimits.keyBytes)
         try engine.put([Pair(longestKey, [1])])
-        #expect(try engine.value(of: longestKey) == [1])
+        try expectEqual(engine.value(of: longestKey), [1])
 
         let tooLong = longestKey + [7]
         let limit = EngineLimits.keyBytes
@@ -103,6 +104,6 @@ struct EngineWriteTests {
         #expect(throws: EngineError.limitExceeded(what: "value", bytes: valueLimit + 1, limitBytes: valueLimit)) {
             try engine.put([Pair(bytes("a"), huge)])
         }
-        #expect(try engine.contents() == [Pair(longestKey, [1])])
+        try expectEqual(engine.contents(), [Pair(longestKey, [1])])
     }
 }

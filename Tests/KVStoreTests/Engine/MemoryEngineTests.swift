@@ -1,4 +1,5 @@
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -16,11 +17,11 @@ struct MemoryEngineTests {
         #expect(engine.durableWriteNumber == number)
         try engine.flush(through: number / 2)
         #expect(engine.durableWriteNumber == number)
-        #expect(try engine.contents() == letters("abcd"))
-        #expect(try engine.persistedText("a") == (number >= 1 ? "a" : nil))
+        try expectEqual(engine.contents(), letters("abcd"))
+        try expectEqual(engine.persistedText("a"), (number >= 1 ? "a" : nil))
         engine.crash()
         let next = try MemoryEngine(disk, directory: "data")
-        #expect(try next.contents() == Array(letters("abcd").prefix(Int(number))))
+        try expectEqual(next.contents(), Array(letters("abcd").prefix(Int(number))))
         #expect(next.writeNumber == 0)
     }
 
@@ -33,12 +34,12 @@ struct MemoryEngineTests {
         engine.crash()
         engine.crash()
         let next = try MemoryEngine(disk, directory: "data")
-        #expect(try snapshot?.contents() == letters("a"))
+        try expectEqual(snapshot?.contents(), letters("a"))
         snapshot = nil
         #expect(throws: EngineError.locked("data")) { try MemoryEngine(disk, directory: "data") }
         #expect(throws: EngineError.closed) { try engine.put(letters("b")) }
         #expect(throws: EngineError.closed) { try engine.flush() }
-        #expect(try next.contents() == [])
+        try expectEqual(next.contents(), [])
     }
 
     @Test("An engine that is released without being closed unlocks its directory")
@@ -48,9 +49,9 @@ struct MemoryEngineTests {
         try engine?.put(letters("a"))
         try engine?.flush()
         engine = nil
-        #expect(try MemoryEngine(disk, directory: "data").contents() == letters("a"))
+        try expectEqual(MemoryEngine(disk, directory: "data").contents(), letters("a"))
         disk.remove("data")
-        #expect(try MemoryEngine(disk, directory: "data").contents() == [])
+        try expectEqual(MemoryEngine(disk, directory: "data").contents(), [])
     }
 
     @Test("Empty batches are no step of the history; ingestions are")

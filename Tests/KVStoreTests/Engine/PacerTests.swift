@@ -1,4 +1,5 @@
 import Synchronization
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -46,12 +47,12 @@ struct PacerTests {
             return pauses.load(ordering: .relaxed)
         }
         for key in ["a", "b", "c"] { try engine.put(key, value) }
-        #expect(try finishTable(with: "a") == 0)
-        #expect(try finishTable(with: "b") == 1)
+        try expectEqual(finishTable(with: "a"), 0)
+        try expectEqual(finishTable(with: "b"), 1)
         let waiter = NamedThread("flush") { try? engine.flush() }
         gate.awaitOne()
         while !pacer.isUrgent {}
-        #expect(try finishTable(with: "c") == 1)
+        try expectEqual(finishTable(with: "c"), 1)
         waiter.join()
         #expect(!pacer.isUrgent)
     }
@@ -78,10 +79,10 @@ struct PacerTests {
         gate.awaitOne()
         for number in 0..<20 { try ingest(number) }
         for key in ["a", "b"] { try engine.put(key, value) }
-        #expect(try engine.persistedText("a") == nil)
+        try expectNil(engine.persistedText("a"))
         try ingest(20)
-        #expect(try engine.persistedText("b") == value)
-        #expect(try engine.text("latest") == "20")
+        try expectEqual(engine.persistedText("b"), value)
+        try expectEqual(engine.text("latest"), "20")
     }
 
     @Test("Compactions that fall behind stop pausing before writers wait, and keep every row")
@@ -108,7 +109,7 @@ struct PacerTests {
         #expect(pacer.isUrgent)
         gate.open()
         while pacer.isUrgent { try addFile() }
-        #expect(try engine.text("latest") == "\(files)")
+        try expectEqual(engine.text("latest"), "\(files)")
         #expect(try (1...files).allSatisfy { try engine.text("row \($0)") == value })
     }
 }

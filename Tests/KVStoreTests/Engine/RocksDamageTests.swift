@@ -1,4 +1,5 @@
 import FoundationEssentials
+import TestAssertions
 import TestTier
 import Testing
 
@@ -102,7 +103,7 @@ struct RocksDamageTests {
     private func intactResults(of layout: LayeredTables) throws -> [(TableReader, [AnyHashable])] {
         try layout.copy(to: directory)
         let engine = try RocksEngine(options)
-        try #require(try engine.contents(rows) == layout.contents)
+        try requireComparison(engine.contents(rows), ==, layout.contents)
         return try TableReader.allCases.map { reader in
             var results: [AnyHashable] = []
             try reader.read(engine, into: &results)

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -35,8 +36,8 @@ struct RocksFaultTests {
         expectInputOutputError { try fixture.engine.flush() }
         expectInputOutputError { try fixture.engine.put(letters("b")) }
         expectInputOutputError { try fixture.engine.flush() }
-        #expect(try fixture.engine.text("a") == "a")
-        #expect(try fixture.engine.persistedText("a") == nil)
+        try expectEqual(fixture.engine.text("a"), "a")
+        try expectNil(fixture.engine.persistedText("a"))
     }
 
     @Test("While writes are rejected, readers see all accepted writes")
@@ -56,11 +57,11 @@ struct RocksFaultTests {
         #expect(taken.count < maximum)
         let snapshot = try fixture.engine.snapshot()
         for reader in [fixture.engine, snapshot] as [any EngineReader] {
-            #expect(try reader.contents() == taken)
-            #expect(try reader.reversedContents() == taken.reversed())
-            #expect(try reader.contents(range("k100003", "k100005")) == Array(taken[3..<5]))
+            try expectEqual(reader.contents(), taken)
+            try expectEqual(reader.reversedContents(), taken.reversed())
+            try expectEqual(reader.contents(range("k100003", "k100005")), Array(taken[3..<5]))
             let last = try #require(taken.last)
-            #expect(try reader.value(of: last.key) == last.value)
+            try expectEqual(reader.value(of: last.key), last.value)
         }
     }
 

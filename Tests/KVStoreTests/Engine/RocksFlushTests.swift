@@ -1,4 +1,5 @@
 import Synchronization
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -52,13 +53,13 @@ struct RocksFlushTests {
         try engine.flush()
         for (snapshot, model) in snapshots { try expect(snapshot, model) }
         try expect(engine, model)
-        #expect(RandomHistory.number(in: try engine.persistedValue(of: RandomHistory.indexKey)) == history.number)
+        expectEqual(RandomHistory.number(in: try engine.persistedValue(of: RandomHistory.indexKey)), history.number)
     }
 
     private func expect(_ reader: any EngineReader, _ model: EngineModel) throws {
         let contents = model.contents()
-        #expect(try reader.contents() == contents)
-        #expect(try reader.reversedContents() == contents.reversed())
+        try expectEqual(reader.contents(), contents)
+        try expectEqual(reader.reversedContents(), contents.reversed())
         for pair in contents { #expect(try reader.value(of: pair.key) == pair.value) }
     }
 
@@ -83,8 +84,8 @@ struct RocksFlushTests {
             } catch EngineError.noSpace {
                 refusals += 1
                 let snapshot = try engine.snapshot()
-                #expect(try snapshot.contents() == model.contents())
-                #expect(try engine.reversedContents() == model.contents().reversed())
+                try expectEqual(snapshot.contents(), model.contents())
+                try expectEqual(engine.reversedContents(), model.contents().reversed())
                 // The automatic retry would take a second.
                 do { try engine.flush() } catch EngineError.noSpace {}
             }
@@ -92,10 +93,10 @@ struct RocksFlushTests {
         #expect(refusals > 0)
         isFull.store(false, ordering: .relaxed)
         try engine.flush()
-        #expect(try engine.contents() == model.contents())
+        try expectEqual(engine.contents(), model.contents())
         try engine.close()
         let opened = try RocksEngine(RocksOptions(directory: "\(root)/data"))
-        #expect(try opened.contents() == model.contents())
+        try expectEqual(opened.contents(), model.contents())
     }
 
     @Test("A failed flush is retried automatically")
@@ -110,7 +111,7 @@ struct RocksFlushTests {
         isFull.store(false, ordering: .relaxed)
         while try engine.persistedText("a") == nil {}
         while (try? engine.put("a", "3")) == nil {}
-        #expect(try engine.text("a") == "3")
+        try expectEqual(engine.text("a"), "3")
     }
 
     @Test("Closing does not wait for a disk that stays full, and an engine in use goes on")
@@ -123,9 +124,9 @@ struct RocksFlushTests {
         #expect(throws: EngineError.noSpace("full")) { try engine.flush() }
         let snapshot = try engine.snapshot()
         #expect(throws: EngineError.inUse) { try engine.close() }
-        #expect(try snapshot.text("a") == "1")
+        try expectEqual(snapshot.text("a"), "1")
         isFull.store(false, ordering: .relaxed)
         try engine.flush()
-        #expect(try engine.persistedText("a") == "1")
+        try expectEqual(engine.persistedText("a"), "1")
     }
 }

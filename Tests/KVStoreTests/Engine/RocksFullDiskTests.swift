@@ -93,7 +93,8 @@ private enum SmallDisk {
 
     static func fill(_ path: String, megabytes: Int) throws {
         let file = open(path, O_CREAT | O_WRONLY, 0o600)
-        try #require(file >= 0 && posix_fallocate(file, 0, off_t(megabytes << 20)) == 0)
+        try #require(file >= 0)
+        try #require(posix_fallocate(file, 0, off_t(megabytes << 20)) == 0)
         close(file)
     }
 

@@ -1,6 +1,7 @@
 import FoundationEssentials
 import Glibc
 import Synchronization
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -26,8 +27,8 @@ struct RocksKillTests {
         var history = Victim.history(seed: seed)
         var model = EngineModel()
         for _ in 0..<survived { history.nextStep().apply(to: &model) }
-        #expect(try engine.contents() == model.contents())
-        #expect(try engine.reversedContents() == model.contents().reversed())
+        try expectEqual(engine.contents(), model.contents())
+        try expectEqual(engine.reversedContents(), model.contents().reversed())
     }
 }
 

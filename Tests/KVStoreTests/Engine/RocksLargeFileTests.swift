@@ -1,4 +1,5 @@
 import CRocksDB
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -49,14 +50,14 @@ struct RocksLargeFileTests {
     @Test("A filter that is larger than the cache is read in small parts after a compaction")
     func partitioned() throws {
         let database = try database(cacheBytes: 1 << 20)
-        #expect(try bytesRead(by: database) >= Self.lookUps * Self.filterBytes)
+        try expectComparison(bytesRead(by: database), >=, Self.lookUps * Self.filterBytes)
         try ingest([2], into: database)
         rocksdb_compact_range(database.pointer, nil, 0, nil, 0)
-        #expect(try bytesRead(by: database) < 2 * Self.filterBytes)
+        try expectComparison(bytesRead(by: database), <, 2 * Self.filterBytes)
     }
 
     @Test("A single-block filter stays in a cache that is large enough")
     func whole() throws {
-        #expect(try bytesRead(by: database(cacheBytes: 8 << 20)) < 2 * Self.filterBytes)
+        try expectComparison(bytesRead(by: database(cacheBytes: 8 << 20)), <, 2 * Self.filterBytes)
     }
 }

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -27,10 +28,10 @@ struct RocksReclaimTests {
 
     @Test func deletedRowsLeaveTheFiles() async throws {
         let engine = try engine()
-        #expect(try engine.fileBytes(in: range) > 1_900_000)
+        try expectComparison(engine.fileBytes(in: range), >, 1_900_000)
         try engine.reclaim(range)
         while try engine.fileBytes(in: range) > 10_000 { try await Task.sleep(for: .milliseconds(10)) }
-        #expect(try engine.value(of: [2, 1]) == [9])
+        try expectEqual(engine.value(of: [2, 1]), [9])
         try engine.close()
     }
 

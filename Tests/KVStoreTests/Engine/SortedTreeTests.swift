@@ -45,7 +45,8 @@ struct SortedTreeTests {
             descending.put([UInt8(mirrored >> 8), UInt8(mirrored & 255)], [])
         }
         #expect(ascending.isBalanced && descending.isBalanced)
-        #expect(ascending.count == 10_000 && descending.count == 10_000)
+        #expect(ascending.count == 10_000)
+        #expect(descending.count == 10_000)
         ascending.delete(KeyRange([0], [38]))
         #expect(ascending.isBalanced)
         #expect(ascending.count == 10_000 - 38 * 256)

@@ -41,7 +41,7 @@ import Testing
         }
         let core = try #require(follower.store?.replicas[partition]?.core)
         expectEqual(trio.applied(follower), before)
-        expect(core.cachedBytes <= 4_000)
+        expectComparison(core.cachedBytes, <=, 4_000)
         follower.engine?.writeBacklog = WriteBacklog()
         try trio.live(20)
         #expect(trio.applied(follower) == trio.applied(leader))

@@ -22,12 +22,12 @@ import Testing
     @Test func oneStartWithClocksTwoYearsAheadLeavesNoTrace() throws {
         let nodes = try FaultCluster()
         try nodes.restart(clockError: Self.day * 730)
-        #expect(abs(try nodes.timeError) < 30)
+        expectComparison(abs(try nodes.timeError), <, 30)
         #expect(waiting(nodes) == [true, true, true])
         try expectNil(nodes.commit([.init(key: FaultCluster.keys[0], .put([1]))]))
         try expectEqual(confirm(nodes), .refused("the clocks of most nodes show another date; correct them first"))
         try nodes.restart()
-        #expect(abs(try nodes.timeError) < 30)
+        expectComparison(abs(try nodes.timeError), <, 30)
         #expect(waiting(nodes) == [false, false, false])
     }
 
@@ -37,31 +37,31 @@ import Testing
         nodes.run(seconds: 2)
         let before = try nodes.timeError
         nodes.run(seconds: 30)
-        #expect(abs(try nodes.timeError - before) <= 1)
+        expectComparison(abs(try nodes.timeError - before), <=, 1)
     }
 
     @Test func aClusterThatWasOffOvernightNeedsNoOperator() throws {
         let nodes = try FaultCluster()
         try nodes.restart(after: .seconds(14 * 3_600))
-        #expect(abs(try nodes.timeError) < 10)
+        expectComparison(abs(try nodes.timeError), <, 10)
         #expect(waiting(nodes) == [false, false, false])
     }
 
     @Test func aClusterThatWasOffForAWeekServesAndCatchesUpWhenConfirmed() throws {
         let nodes = try FaultCluster()
         try nodes.restart(after: Self.day * 7)
-        #expect(abs(try nodes.timeError + 7 * 86_400) < 30)
+        expectComparison(abs(try nodes.timeError + 7 * 86_400), <, 30)
         var changes: [Bool] = []
         nodes.loops[0].onClocks = { changes.append($0.needsConfirmation) }
         nodes.run(seconds: 2)
         try expectEqual(confirm(nodes), .done)
-        #expect(abs(try nodes.timeError) < 10)
+        expectComparison(abs(try nodes.timeError), <, 10)
         nodes.run(seconds: 3)
         #expect(changes == [true, false])
         try expectEqual(confirm(nodes), .done)
         try expectNil(nodes.commit(FaultCluster.keys.map { .init(key: $0, .put([1])) }, at: 2))
         try nodes.restart()
-        #expect(abs(try nodes.timeError) < 30)
+        expectComparison(abs(try nodes.timeError), <, 30)
     }
 
     @Test func aStepPastABackupIsDurableAndFallsBackToTheClocks() throws {
@@ -71,17 +71,17 @@ import Testing
         func step(by duration: Duration) throws -> AdminOutcome {
             try nodes.ask { loop.orderTimeStep(past: now.advanced(by: duration), timeoutTicks: 300, reply: $0) }
         }
-        expect(try step(by: Self.day * 2) != .done)
-        #expect(abs(try nodes.timeError) < 10)
+        try expectComparison(step(by: Self.day * 2), !=, .done)
+        expectComparison(abs(try nodes.timeError), <, 10)
         for _ in 0..<2 { try expectEqual(step(by: .seconds(7_200)), .done) }
         // Until a node has fetched a timestamp, its deadlines are in the past, and its attempts end with a conflict.
         for node: UInt64 in 1...3 { expect(try nodes.timestamp(at: node).get() > now.advanced(by: .seconds(7_200))) }
         try expectNil(nodes.commit(FaultCluster.keys.map { .init(key: $0, .put([1])) }, at: 2))
         try nodes.restart()
-        expect(try nodes.timestamp().get() > now.advanced(by: .seconds(7_200)))
+        try expectComparison(nodes.timestamp().get(), >, now.advanced(by: .seconds(7_200)))
         let before = try nodes.timeError
         nodes.run(seconds: 30)
-        expect(try nodes.timeError < before)
+        try expectComparison(nodes.timeError, <, before)
     }
 
     @Test func oneWrongClockIsReportedAndChangesNothing() throws {

@@ -34,7 +34,7 @@ import Testing
         let long = (0..<100_000).map { UInt8(truncatingIfNeeded: $0 / 7) }
         try file.write(long, at: 700)
         try expectEqual(file.read(200_000, at: 700), long)
-        expect(try directory.freeBytes() > 0)
+        try expectComparison(directory.freeBytes(), >, 0)
         var lock: (any DiskLock)? = try directory.lock()
         #expect(throws: DiskError.locked) { try directory.lock() }
         _ = lock

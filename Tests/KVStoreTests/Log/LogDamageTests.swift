@@ -108,7 +108,9 @@ import Testing
                 let verdict = try examine(disk, sample.truth)
                 if verdict == .reportedUnknown {
                     // The only offset that may have held a whole one-sector batch, unless the log was closed there.
-                    #expect(!closed && name == sample.newest && offset / 512 == sample.end / 512)
+                    #expect(!closed)
+                    #expect(name == sample.newest)
+                    #expect(offset / 512 == sample.end / 512)
                 }
                 verdicts.append(verdict)
             }
@@ -204,7 +206,8 @@ import Testing
                 disk.corrupt(LogHarness.path, "catalog", at: offset + 20, mask: 1)
             }
             let found = Catalog.find(in: try #require(disk.contents(LogHarness.path, "catalog")))
-            #expect(found.identity == 77 && !found.isIntact)
+            #expect(found.identity == 77)
+            #expect(!found.isIntact)
             try expectEqual(examine(disk, sample.truth), .reportedHarmless)
         }
     }
@@ -216,7 +219,8 @@ import Testing
                 let disk = sample.disk.copy(seed: 1)
                 disk.delete(LogHarness.path, name)
                 let verdict = try examine(disk, sample.truth)
-                #expect(verdict != .unharmed && verdict != .refused)
+                #expect(verdict != .unharmed)
+                #expect(verdict != .refused)
                 if !name.hasSuffix(".segment") { #expect(verdict == .reportedHarmless) }
                 if name == sample.newest { #expect(verdict == (closed ? .reportedExactly : .reportedUnknown)) }
                 if case .silentLoss(let detail) = verdict { Issue.record("\(name): \(detail)") }

@@ -60,9 +60,11 @@ import Testing
         let harness = try mostlyDead()
         let log = try #require(harness.log)
         let idle = try log.reclaim(maxBytes: 1000, toleratedBytes: log.usedBytes)
-        #expect(idle.copiedBytes == 0 && !idle.hasMore)
+        #expect(idle.copiedBytes == 0)
+        #expect(!idle.hasMore)
         let busy = try log.reclaim(maxBytes: 1000, toleratedBytes: log.usedBytes - 1)
-        #expect(busy.copiedBytes > 0 && busy.hasMore)
+        #expect(busy.copiedBytes > 0)
+        #expect(busy.hasMore)
     }
 
     @Test func oneCallStaysWithinItsCopyBudget() throws {
@@ -121,7 +123,7 @@ import Testing
     @Test func deadSegmentsAreReclaimedWithoutCopying() throws {
         let (harness, refusal) = try full(freeBytes: 100, dead: true)
         #expect(refusal == .noSpace)
-        expect(try #require(harness.log).giveUpDead() >= 4)
+        try expectComparison(#require(harness.log).giveUpDead(), >=, 4)
         try harness.sync()
         harness.losePower(.nothing)
         try harness.start()

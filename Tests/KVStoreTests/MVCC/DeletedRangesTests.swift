@@ -103,8 +103,8 @@ import Testing
         let before = queue.now
         try queue.putAndDelete(600..<601)
         if !hasJournal { expect(try queue.isUnchanged(since: queue.now)) }
-        expect(try rows { expect(try queue.isUnchanged(since: queue.now)) } < 8)
-        expect(try rows { expect(try !queue.isUnchanged(since: before)) } < 8)
+        try expectComparison(rows { expect(try queue.isUnchanged(since: queue.now)) }, <, 8)
+        try expectComparison(rows { expect(try !queue.isUnchanged(since: before)) }, <, 8)
     }
 
     @Test(arguments: [false, true], [false, true])
@@ -119,7 +119,8 @@ import Testing
         try expectEqual(queue.head(isReversed: isReversed).interruption, .tooManySkipped)
         try queue.survey(isReversed: isReversed)
         let page = try queue.head(isReversed: isReversed)
-        #expect(page.interruption == nil && page.entries.map(\.key) == [Queue.key(job)])
+        #expect(page.interruption == nil)
+        #expect(page.entries.map(\.key) == [Queue.key(job)])
         withExtendedLifetime(fixture) {}
     }
 
@@ -166,7 +167,7 @@ import Testing
         try queue.write(.put([1, 2, 3]), [0, 1, 100])
         try queue.write(.delete, [1, 2])
         for (time, expected) in [(3 as UInt64, [99, 103]), (1, [100, 100]), (2, [101, 107])] {
-            expect(try rows { try expectEqual(size(at: time), expected) } < 20)
+            try expectComparison(rows { try expectEqual(size(at: time), expected) }, <, 20)
         }
         try queue.machine.step(collect(3))
         try expectEqual(size(at: 3), [99, 103])

@@ -69,7 +69,8 @@ struct GarbageCollectionTests {
             position = page.next
             pages += 1
         }
-        #expect(found == [commit] && pages == 4)
+        #expect(found == [commit])
+        #expect(pages == 4)
         try machine.step(settle(70, primary: "a"))
         try expectEqual(machine.reader.unsettled(from: whole, before: 31, limit: 100).found, [])
     }

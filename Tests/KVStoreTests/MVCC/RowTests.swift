@@ -126,7 +126,8 @@ struct RowTests {
         }
         let place = keys.record([7, 0], TransactionID(0x0102))
         let (key, id) = try PartitionKeys.recordKey(place.dropFirst(keys.prefix.count))
-        #expect(key == [7, 0] && id == TransactionID(0x0102))
+        #expect(key == [7, 0])
+        #expect(id == TransactionID(0x0102))
     }
 
     @Test("Intents")
@@ -136,7 +137,8 @@ struct RowTests {
         #expect(keys.intent(intent) == keys.prefix + [7, 7, 0, 0xFF, 0, 1] + Self.id + [0, 0, 0, 3])
         #expect(intent.row == Self.heldBytes + [3, 1, 1, 1, 8])
         let read = try KeyIntent(key: keys.intent(intent).dropFirst(keys.prefix.count), row: intent.row[...])
-        #expect(read.row == intent.row && keys.intent(read) == keys.intent(intent))
+        #expect(read.row == intent.row)
+        #expect(keys.intent(read) == keys.intent(intent))
         forEachMutation(of: intent.row, seed: 6) { row in
             _ = try? KeyIntent(key: keys.intent(intent).dropFirst(keys.prefix.count), row: row[...])
         }
@@ -145,7 +147,8 @@ struct RowTests {
         #expect(keys.intent(range) == place)
         #expect(range.row == Self.heldBytes)
         let readRange = try RangeIntent(key: place.dropFirst(keys.prefix.count), row: range.row[...])
-        #expect(readRange.range == range.range && readRange.row == range.row)
+        #expect(readRange.range == range.range)
+        #expect(readRange.row == range.row)
         forEachMutation(of: Array(place.dropFirst(keys.prefix.count)), seed: 7) { key in
             _ = try? RangeIntent(key: key[...], row: range.row[...])
         }
@@ -165,7 +168,7 @@ struct RowTests {
         try expectEqual(PartitionMetadata(encoded: bytes[...]), facts)
         forEachMutation(of: bytes, seed: 8) { bytes in
             guard let facts = try? PartitionMetadata(encoded: bytes[...]) else { return }
-            #expect((try? PartitionMetadata(encoded: (try? facts.encoded())?[...] ?? [])) == facts)
+            expectEqual((try? PartitionMetadata(encoded: (try? facts.encoded())?[...] ?? [])), facts)
         }
     }
 }

@@ -140,33 +140,33 @@ struct TransactionEncodingTests {
         try expectEqual(Self.command(.commitOnce(commit)).encoded(), Self.head + Self.samples[0].bytes)
         #expect(Claims(of: draft.parts) == Claims(of: Self.draft))
         try expectEqual(sent(Self.draft), draft)
-        #expect(
-            field { try sent(TransactionDraft(changes: [.init(key: [1], .delete), .init(key: [1], .delete)])) }
-                == "changes"
+        expectEqual(
+            field { try sent(TransactionDraft(changes: [.init(key: [1], .delete), .init(key: [1], .delete)])) },
+            "changes"
         )
         let long = [UInt8](repeating: 1, count: TransactionLimits.valueBytes)
         let changes = (1...4 as ClosedRange<UInt8>).map { TransactionDraft.Change(key: [$0], .put(long)) }
-        #expect(field { try sent(TransactionDraft(changes: changes)) } == "transaction")
+        expectEqual(field { try sent(TransactionDraft(changes: changes)) }, "transaction")
     }
 
     @Test("Limits apply to encoding and decoding")
     func limits() throws {
         func encode(_ step: TransactionCommand) throws { _ = try Self.command(step).encoded() }
         let long = [UInt8](repeating: 1, count: TransactionLimits.keyBytes + 1)
-        #expect(field { try encode(.settle(Self.id, primary: [])) } == "primary")
-        #expect(field { try encode(.settle(Self.id, primary: long)) } == "primary")
-        #expect(field { try encode(.resolve(Self.id, anchor: long, .rolledBack)) } == "anchor")
-        #expect(field { try encode(.collect(safePoint: .zero, records: .zero, from: [], limit: 0)) } == "limit")
-        #expect(field { try encode(.collect(safePoint: .zero, records: .zero, from: [4], limit: 1)) } == "position")
+        expectEqual(field { try encode(.settle(Self.id, primary: [])) }, "primary")
+        expectEqual(field { try encode(.settle(Self.id, primary: long)) }, "primary")
+        expectEqual(field { try encode(.resolve(Self.id, anchor: long, .rolledBack)) }, "anchor")
+        expectEqual(field { try encode(.collect(safePoint: .zero, records: .zero, from: [], limit: 0)) }, "limit")
+        expectEqual(field { try encode(.collect(safePoint: .zero, records: .zero, from: [4], limit: 1)) }, "position")
         let many = [[UInt8]](repeating: Array(long.dropLast()), count: 257)
         let commit = TransactionCommit(epoch: 0, id: Self.id, primary: [1], timestamp: .zero, participants: many)
-        #expect(field { try encode(.commit(commit)) } == "participants")
+        expectEqual(field { try encode(.commit(commit)) }, "participants")
         let twice = TransactionDraft(changes: [.init(key: [1], .delete), .init(key: [1], .delete)])
         let once = OneRoundCommit(epoch: 0, term: .zero, timestamp: .zero, deadline: .zero, draft: twice)
-        #expect(field { try encode(.commitOnce(once)) } == "changes")
+        expectEqual(field { try encode(.commitOnce(once)) }, "changes")
         var bytes = Self.head + Self.samples[8].bytes
         bytes[Self.head.count] = 12
-        #expect(field { try Command(encoded: bytes) } == "step")
+        expectEqual(field { try Command(encoded: bytes) }, "step")
     }
 
     static let outcomes: [(outcome: TransactionOutcome, bytes: [UInt8])] = [
@@ -203,7 +203,7 @@ struct TransactionEncodingTests {
         #expect(remembered.encoded.suffix(bytes.count + 2) == [0x81, 0x40] + bytes)
         forEachMutation(of: remembered.encoded, seed: UInt64(number)) { bytes in
             guard let command = try? RememberedCommand(encoded: bytes[...]) else { return }
-            #expect((try? RememberedCommand(encoded: command.encoded[...])) == command)
+            expectEqual((try? RememberedCommand(encoded: command.encoded[...])), command)
         }
     }
 }

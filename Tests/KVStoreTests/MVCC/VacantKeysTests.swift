@@ -59,7 +59,7 @@ struct VacantKeysTests {
             transaction: insert("a", "1", at: 10, vacantAt: nil)
         )
         let encoded = try command.encoded()
-        #expect(encoded == (try plain.encoded()) + [1, 2, 0xAC, 2])
+        expectEqual(encoded, (try plain.encoded()) + [1, 2, 0xAC, 2])
         try expectEqual(Command(encoded: encoded), command)
     }
 }

@@ -121,7 +121,8 @@ import Testing
         ]
         for mark in marks { #expect(history.includes(Watermark(run: mark.run, batch: mark.batch)) == mark.isIncluded) }
         for run: UInt64 in 10..<60 { history.begin(Watermark(run: run, batch: 500 + run)) }
-        #expect(history.starts.count == 32 && history.includes(Watermark(run: 2, batch: 500)))
+        #expect(history.starts.count == 32)
+        #expect(history.includes(Watermark(run: 2, batch: 500)))
     }
 
     @Test func lostNodesKeepLaterFields() throws {

@@ -29,14 +29,16 @@ import Testing
         try cluster.join(27, zones: 3)
         cluster.settle(stepSeconds: 120)
         report("from 3 to 30 nodes")
-        #expect(cluster.loads.count == 30 && cluster.imbalance <= 5)
+        #expect(cluster.loads.count == 30)
+        #expect(cluster.imbalance <= 5)
         #expect(cluster.dataGroups.allSatisfy { $0.members.count == 3 && zones($0, cluster).count == 3 })
 
         let lostBytes = try #require(cluster.loads[NodeID(4)])
         cluster.health[NodeID(4)] = NodeHealth(isDead: true)
         cluster.settle(stepSeconds: 30)
         report("a node is lost")
-        #expect(cluster.loads[NodeID(4)] == nil && cluster.copiedBytes < lostBytes * 11 / 10)
+        #expect(cluster.loads[NodeID(4)] == nil)
+        #expect(cluster.copiedBytes < lostBytes * 11 / 10)
         #expect(cluster.dataGroups.allSatisfy { $0.wantedVoters.count == 3 && zones($0, cluster).count == 3 })
 
         let zone = cluster.topology.nodes.filter { $0.location.zone == "0" }.map(\.id)
@@ -46,7 +48,8 @@ import Testing
         for id in zone { try cluster.order(.decommission(id)) }
         cluster.settle(stepSeconds: 60)
         report("a zone is lost")
-        #expect(cluster.loads.count == 20 && cluster.imbalance <= 5)
+        #expect(cluster.loads.count == 20)
+        #expect(cluster.imbalance <= 5)
         #expect(cluster.dataGroups.allSatisfy { $0.wantedVoters.count == 3 && zones($0, cluster).count == 2 })
         #expect(zone.allSatisfy { cluster.topology.node($0)?.state == .gone })
     }
@@ -62,7 +65,8 @@ import Testing
                 cluster.dataGroups.count { $0.member(on: NodeID(4)).map { $0.role != .voter } ?? false }
             )
         }
-        #expect(maximum == 2 && cluster.imbalance < 5)
+        #expect(maximum == 2)
+        #expect(cluster.imbalance < 5)
     }
 
     @Test func aSmallDiskGetsOnlyReplicasThatFit() throws {
@@ -157,7 +161,8 @@ import Testing
             cluster.settle()
         }
         let group = try #require(cluster.topology.group(moved.partition))
-        #expect(group.members.count == 3 && group.member(on: target)?.role == .voter)
+        #expect(group.members.count == 3)
+        #expect(group.member(on: target)?.role == .voter)
         try expectEqual(GroupRecord(group.partition, encoded: group.encoded[...]), group)
     }
 
@@ -175,7 +180,8 @@ import Testing
         if !targetSurvives { cluster.health[NodeID(5)] = NodeHealth(isDead: true) }
         cluster.settle()
         let group = try #require(cluster.dataGroups.first)
-        #expect(group.isSteady && group.members.count == 3)
+        #expect(group.isSteady)
+        #expect(group.members.count == 3)
         #expect((group.member(on: NodeID(5)) != nil) == targetSurvives)
         if targetSurvives { #expect(group.member(on: NodeID(2)) == nil) }
     }

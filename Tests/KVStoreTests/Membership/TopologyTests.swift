@@ -52,7 +52,7 @@ import Testing
         #expect(voters.allSatisfy { $0.count == 3 })
         #expect(topology.groups.map(\.members.count) == [3 + added, 3, 3, 3, 3, 3])
         let counts = topology.nodes.map { node in voters.dropFirst().joined().count { $0 == node.id.rawValue } }
-        expect(try #require(counts.max()) - #require(counts.min()) <= 1)
+        try expectComparison(#require(counts.max()) - #require(counts.min()), <=, 1)
     }
 
     @Test mutating func noZoneHasAMajority() throws {

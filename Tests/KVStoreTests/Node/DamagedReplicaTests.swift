@@ -84,7 +84,8 @@ import Testing
         try restart(damaging: number)
         #expect(node.store?.partitions == [])
         let failure = try #require(node.store?.recovery.failures.first)
-        #expect(failure.partition == partition && failure.reason == .logDamaged(.position(last)))
+        #expect(failure.partition == partition)
+        #expect(failure.reason == .logDamaged(.position(last)))
         #expect("\(failure.reason)".contains("entry \(last.index) of term \(last.term)"))
         let heartbeat = Message.heartbeat(Heartbeat(commit: .zero, readRound: .none))
         node.store?.receive(

@@ -117,13 +117,16 @@ import Testing
         try store.submit(command(1, put("a", "1")), to: partition, token: RequestToken(1))
         try store.submit(command(2, put("b", "1")), to: partition, token: RequestToken(2))
         expect(try live(100).isEmpty)
-        #expect(store.shedsWrites && store.room == .enough && store.spaceToLead == .nothing)
+        #expect(store.shedsWrites)
+        #expect(store.room == .enough)
+        #expect(store.spaceToLead == .nothing)
         #expect(throws: RequestRefusal.diskFull) {
             try store.submit(command(3, put("c", "1")), to: partition, token: RequestToken(3))
         }
         engine.failure = nil
         try expectEqual(live(100).count, 2)
-        #expect(!store.shedsWrites && store.spaceToLead == .enough)
+        #expect(!store.shedsWrites)
+        #expect(store.spaceToLead == .enough)
         #expect(store.appliedPosition(of: partition) == store.status(of: partition)?.last)
     }
 
@@ -155,6 +158,6 @@ import Testing
         try write(1)
         #expect(store.status(of: partition)?.base == LogPosition.origin)
         for id: UInt128 in 2...6 { try write(id) }
-        expect(try #require(store.status(of: partition)).base > LogPosition.origin)
+        try expectComparison(#require(store.status(of: partition)).base, >, LogPosition.origin)
     }
 }

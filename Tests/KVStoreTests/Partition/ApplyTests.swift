@@ -1,5 +1,6 @@
 import KVStore
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -9,19 +10,18 @@ struct ApplyTests {
     @Test("Each operation has its documented effect", arguments: EngineKind.allCases)
     func operations(kind: EngineKind) throws {
         let machine = try open(EngineFixture(kind).engine)
-        #expect(
-            try machine.run(put("a", "1"), put("b", "2"), put("b", "3"), put("", "empty")) == [
-                .applied, .applied, .applied, .applied,
-            ]
+        try expectEqual(
+            machine.run(put("a", "1"), put("b", "2"), put("b", "3"), put("", "empty")),
+            [.applied, .applied, .applied, .applied]
         )
-        #expect(try machine.contents() == [Pair("", "empty"), Pair("a", "1"), Pair("b", "3")])
+        try expectEqual(machine.contents(), [Pair("", "empty"), Pair("a", "1"), Pair("b", "3")])
         try machine.run(delete("a"), delete("missing"), put("c", ""), put("d", "4"))
-        #expect(try machine.contents() == [Pair("", "empty"), Pair("b", "3"), Pair("c", ""), Pair("d", "4")])
+        try expectEqual(machine.contents(), [Pair("", "empty"), Pair("b", "3"), Pair("c", ""), Pair("d", "4")])
         try machine.run(delete(from: "b", upTo: "d"))
-        #expect(try machine.contents() == [Pair("", "empty"), Pair("d", "4")])
+        try expectEqual(machine.contents(), [Pair("", "empty"), Pair("d", "4")])
         try machine.run(delete(from: "", upTo: nil))
-        #expect(try machine.contents() == [])
-        #expect(try machine.text("d") == nil)
+        try expectEqual(machine.contents(), [])
+        try expectNil(machine.text("d"))
     }
 
     @Test(
@@ -31,17 +31,16 @@ struct ApplyTests {
     func conditions(kind: EngineKind) throws {
         let machine = try open(EngineFixture(kind).engine)
         let failed = CommandOutcome.conditionFailed(operation: 0)
-        #expect(try machine.run(compare("a", "x", set: "1"), compare("a", nil, set: "1")) == [failed, .applied])
-        #expect(try machine.run(compare("a", nil, set: "2")) == [failed])
-        #expect(try machine.run(compare("a", "", set: "2")) == [failed])
-        #expect(try machine.run(compare("a", "1", set: "2"), compare("a", "1", set: "3")) == [.applied, failed])
-        #expect(try machine.run(delete(from: "a", upTo: "b"), compare("a", "2", set: "4")) == [.applied, failed])
-        #expect(
-            try machine.run(put("a", "5"), compare("a", "5", set: nil), compare("a", nil, set: "")) == [
-                .applied, .applied, .applied,
-            ]
+        try expectEqual(machine.run(compare("a", "x", set: "1"), compare("a", nil, set: "1")), [failed, .applied])
+        try expectEqual(machine.run(compare("a", nil, set: "2")), [failed])
+        try expectEqual(machine.run(compare("a", "", set: "2")), [failed])
+        try expectEqual(machine.run(compare("a", "1", set: "2"), compare("a", "1", set: "3")), [.applied, failed])
+        try expectEqual(machine.run(delete(from: "a", upTo: "b"), compare("a", "2", set: "4")), [.applied, failed])
+        try expectEqual(
+            machine.run(put("a", "5"), compare("a", "5", set: nil), compare("a", nil, set: "")),
+            [.applied, .applied, .applied]
         )
-        #expect(try machine.contents() == [Pair("a", "")])
+        try expectEqual(machine.contents(), [Pair("a", "")])
     }
 
     @Test("A command takes effect as a whole or not at all", arguments: EngineKind.allCases)
@@ -52,10 +51,11 @@ struct ApplyTests {
             try Entry(2, command(2, put("a", "2"), compare("b", "1", set: "2"), compare("a", "2", set: "3"))),
             try Entry(3, command(3, put("a", "4"), compare("a", "1", set: "5"), compare("b", "1", set: nil))),
         ]
-        #expect(
-            try machine.apply(entries).map(\.commandOutcome) == [.applied, .conditionFailed(operation: 2), .applied]
+        try expectEqual(
+            machine.apply(entries).map(\.commandOutcome),
+            [.applied, .conditionFailed(operation: 2), .applied]
         )
-        #expect(try machine.contents() == [Pair("a", "5")])
+        try expectEqual(machine.contents(), [Pair("a", "5")])
     }
 
     @Test("The state machine matches a simple model under any batching", arguments: EngineKind.allCases, 0..<12)
@@ -66,8 +66,8 @@ struct ApplyTests {
         try history.append(300)
         for batch in history.batches(from: LogIndex(1)) {
             let expected = try batch.map { try model.apply($0) }
-            #expect(try machine.apply(batch) == expected)
-            #expect(try machine.contents() == model.contents)
+            try expectEqual(machine.apply(batch), expected)
+            try expectEqual(machine.contents(), model.contents)
             #expect(machine.state.position == model.position)
             #expect(machine.state.configuration == model.configuration)
         }
@@ -82,7 +82,7 @@ struct ApplyTests {
             try history.append(60)
             for batch in history.batches(from: memory.state.position.index.next) { _ = try memory.apply(batch) }
             for batch in history.batches(from: rocks.state.position.index.next) { _ = try rocks.apply(batch) }
-            #expect(try memory.checksum() == rocks.checksum())
+            try expectEqual(memory.checksum(), rocks.checksum())
             #expect(memory.state == rocks.state)
         }
     }
@@ -97,7 +97,7 @@ struct ApplyTests {
             try Entry(1, command(1, put("a", "1"))), Entry(2, term: 2, .configuration(changed)), Entry(3, term: 2),
         ])
         #expect(engine.writeNumber == 1)
-        #expect(try open(engine).state == machine.state)
+        try expectEqual(open(engine).state, machine.state)
         #expect(
             machine.state.metadata
                 == SnapshotMetadata(position: LogPosition(term: Term(2), index: LogIndex(3)), configuration: changed)
@@ -118,10 +118,10 @@ struct ApplyTests {
                 AppliedEntry(index: LogIndex(3), outcome: .skipped),
             ]
         )
-        #expect(try machine.checksum() == checksum)
-        #expect(try machine.apply([]) == [])
-        #expect(try machine.apply(Array(entries[2...])).map(\.commandOutcome) == [nil, nil, .applied, .applied])
-        #expect(try machine.text("a") == "6")
+        try expectEqual(machine.checksum(), checksum)
+        try expectEqual(machine.apply([]), [])
+        try expectEqual(machine.apply(Array(entries[2...])).map(\.commandOutcome), [nil, nil, .applied, .applied])
+        try expectEqual(machine.text("a"), "6")
     }
 
     @Test("Out-of-sequence entries are rejected and change nothing", arguments: EngineKind.allCases)
@@ -163,8 +163,8 @@ struct ApplyTests {
                 return
             }
         }
-        #expect(try fixture.engine.contents() == before)
-        #expect(try machine.apply([good]).map(\.commandOutcome) == [.applied])
+        try expectEqual(fixture.engine.contents(), before)
+        try expectEqual(machine.apply([good]).map(\.commandOutcome), [.applied])
     }
 
     @Test("A damaged applied state is an error, not a trap", arguments: EngineKind.allCases)
@@ -203,6 +203,6 @@ struct ApplyTests {
         }
         let machine = try open(engine)
         #expect(throws: StateMachineError.self) { try machine.run(put("a", "2")) }
-        #expect(try machine.text("a") == "1")
+        try expectEqual(machine.text("a"), "1")
     }
 }

@@ -42,7 +42,7 @@ struct CommandEncodingTests {
         let bytes = try Self.sample.encoded()
         try expectEqual(Command(encoded: bytes + [1, 2, 0xFF, 0xFF, 5, 0]), Self.sample)
         for tail: [UInt8] in [[0], [1], [1, 1], [1, 2, 9], [0, 0], [2, 0, 1, 0], [1, 0, 1, 0]] {
-            #expect(field { try Command(encoded: bytes + tail) } == "later field", "\(tail)")
+            expectEqual(field { try Command(encoded: bytes + tail) }, "later field", "\(tail)")
         }
     }
 
@@ -53,7 +53,7 @@ struct CommandEncodingTests {
         let error = #expect(throws: FieldError.self) { try Command(encoded: bytes) }
         #expect(error?.description == "command version: 3 is newer than 2, the newest that this program reads")
         bytes[0] = 0
-        #expect(field { try Command(encoded: bytes) } == "command version")
+        expectEqual(field { try Command(encoded: bytes) }, "command version")
     }
 
     @Test("Limits apply to encoding")
@@ -64,39 +64,40 @@ struct CommandEncodingTests {
             try Command(id: CommandID(1), mintedAt: .zero, operations: operations).encoded()
         }
         _ = try encode(.put(key: key, value: value))
-        #expect(field { try encode(.put(key: key + [1], value: [])) } == "key")
-        #expect(field { try encode(.put(key: [], value: value + [1])) } == "value")
-        #expect(field { try encode(.delete(key: key + [1])) } == "key")
-        #expect(field { try encode(.compareAndSet(key: [], expected: value + [1], new: nil)) } == "value")
-        #expect(field { try encode(.compareAndSet(key: [], expected: nil, new: value + [1])) } == "value")
-        #expect(field { try encode(.deleteRange(from: [], upTo: key + [1])) } == "key")
-        #expect(field { try encode(.deleteRange(from: [2], upTo: [1])) } == "up to")
-        #expect(field { try encode() } == "operations")
+        expectEqual(field { try encode(.put(key: key + [1], value: [])) }, "key")
+        expectEqual(field { try encode(.put(key: [], value: value + [1])) }, "value")
+        expectEqual(field { try encode(.delete(key: key + [1])) }, "key")
+        expectEqual(field { try encode(.compareAndSet(key: [], expected: value + [1], new: nil)) }, "value")
+        expectEqual(field { try encode(.compareAndSet(key: [], expected: nil, new: value + [1])) }, "value")
+        expectEqual(field { try encode(.deleteRange(from: [], upTo: key + [1])) }, "key")
+        expectEqual(field { try encode(.deleteRange(from: [2], upTo: [1])) }, "up to")
+        expectEqual(field { try encode() }, "operations")
         let four = Command.Operation.put(key: [], value: value)
-        #expect(field { try encode(four, four, four, four) } == "command")
+        expectEqual(field { try encode(four, four, four, four) }, "command")
         let many = [Command.Operation](repeating: .delete(key: []), count: CommandLimits.operations + 1)
-        #expect(field { try Command(id: CommandID(1), mintedAt: .zero, operations: many).encoded() } == "operations")
+        expectEqual(field { try Command(id: CommandID(1), mintedAt: .zero, operations: many).encoded() }, "operations")
         let late = Command(id: CommandID(1), mintedAt: LogIndex(.max), operations: [four])
-        #expect(field { try late.encoded() } == "minted at")
+        expectEqual(field { try late.encoded() }, "minted at")
     }
 
     @Test("Limits apply to decoding, before any allocation")
     func limitsOfReading() {
         let head: [UInt8] = [1] + [UInt8](repeating: 0, count: 16) + [0]
         let huge: [UInt8] = [0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 1]
-        #expect(field { try Command(encoded: head + huge) } == "operations")
-        #expect(field { try Command(encoded: head + [0]) } == "operations")
-        #expect(field { try Command(encoded: head + [0x80, 0x40, 2, 0]) } == "operation")
-        #expect(field { try Command(encoded: head + [1, 9]) } == "operation")
-        #expect(field { try Command(encoded: head + [1, 1] + huge) } == "key")
-        #expect(field { try Command(encoded: head + [1, 1, 0] + huge) } == "value")
-        #expect(field { try Command(encoded: head + [1, 3, 0, 1] + huge) } == "expected")
-        #expect(field { try Command(encoded: head + [1, 3, 0, 2]) } == "expected")
-        #expect(field { try Command(encoded: head + [1, 4, 1, 5, 1, 1, 4]) } == "up to")
-        #expect(field { try Command(encoded: head + [1, 1] + [0x81, 0x20] + [1]) } == "key")
-        #expect(field { try Command(encoded: head + [1, 2, 0x80, 0]) } == "key")
-        #expect(
-            field { try Command(encoded: [UInt8](repeating: 1, count: CommandLimits.commandBytes + 1)) } == "command"
+        expectEqual(field { try Command(encoded: head + huge) }, "operations")
+        expectEqual(field { try Command(encoded: head + [0]) }, "operations")
+        expectEqual(field { try Command(encoded: head + [0x80, 0x40, 2, 0]) }, "operation")
+        expectEqual(field { try Command(encoded: head + [1, 9]) }, "operation")
+        expectEqual(field { try Command(encoded: head + [1, 1] + huge) }, "key")
+        expectEqual(field { try Command(encoded: head + [1, 1, 0] + huge) }, "value")
+        expectEqual(field { try Command(encoded: head + [1, 3, 0, 1] + huge) }, "expected")
+        expectEqual(field { try Command(encoded: head + [1, 3, 0, 2]) }, "expected")
+        expectEqual(field { try Command(encoded: head + [1, 4, 1, 5, 1, 1, 4]) }, "up to")
+        expectEqual(field { try Command(encoded: head + [1, 1] + [0x81, 0x20] + [1]) }, "key")
+        expectEqual(field { try Command(encoded: head + [1, 2, 0x80, 0]) }, "key")
+        expectEqual(
+            field { try Command(encoded: [UInt8](repeating: 1, count: CommandLimits.commandBytes + 1)) },
+            "command"
         )
     }
 

@@ -31,7 +31,7 @@ struct StoredFormatTests {
         #expect(Self.state.encoded == expected)
         try expectEqual(AppliedState(encoded: expected[...]), Self.state)
         try expectEqual(AppliedState(encoded: (expected + [3, 1, 0])[...]), Self.state)
-        #expect(field { try AppliedState(encoded: ([2] + expected.dropFirst())[...]) } == "applied state version")
+        expectEqual(field { try AppliedState(encoded: ([2] + expected.dropFirst())[...]) }, "applied state version")
     }
 
     @Test("A remembered command's format has not changed")
@@ -83,7 +83,7 @@ struct StoredFormatTests {
     func mutations() throws {
         forEachMutation(of: Self.state.encoded, seed: 2) { bytes in
             guard let state = try? AppliedState(encoded: bytes[...]) else { return }
-            #expect((try? AppliedState(encoded: state.encoded[...])) == state)
+            expectEqual((try? AppliedState(encoded: state.encoded[...])), state)
         }
         let command = RememberedCommand(
             id: CommandID(77),
@@ -92,7 +92,7 @@ struct StoredFormatTests {
         )
         forEachMutation(of: command.encoded, seed: 3) { bytes in
             guard let command = try? RememberedCommand(encoded: bytes[...]) else { return }
-            #expect((try? RememberedCommand(encoded: command.encoded[...])) == command)
+            expectEqual((try? RememberedCommand(encoded: command.encoded[...])), command)
         }
     }
 

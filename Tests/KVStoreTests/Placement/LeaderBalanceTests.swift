@@ -74,7 +74,8 @@ struct LeaderBalanceTests {
         let domainFrom = Int.random(in: 0...cluster.leaders.count, using: &cluster.random)
         func live(_ ticks: Int) { cluster.run(ticks: ticks, domainFrom: domainFrom) }
         func expectRest(_ when: String) {
-            #expect(cluster.spread() <= 1 && cluster.spread(from: domainFrom) <= 1, "seed \(seed) \(when)")
+            #expect(cluster.spread() <= 1, "seed \(seed) \(when)")
+            #expect(cluster.spread(from: domainFrom) <= 1, "seed \(seed) \(when)")
             let transfers = cluster.transfers
             live(2_000)
             #expect(cluster.spread() <= 1)

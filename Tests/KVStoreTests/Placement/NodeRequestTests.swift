@@ -49,7 +49,7 @@ struct NodeRequestTests {
             }
             forEachMutation(of: bytes, seed: 1) { bytes in
                 guard let read = try? NodeRequest(encoded: bytes) else { return }
-                #expect((try? NodeRequest(encoded: read.encoded)) == read)
+                expectEqual((try? NodeRequest(encoded: read.encoded)), read)
             }
         }
         for (_, bytes) in Self.responses {
@@ -57,9 +57,9 @@ struct NodeRequestTests {
                 #expect(throws: FieldError.self) { try NodeResponse(encoded: Array(bytes[..<count])) }
             }
         }
-        #expect(field { try NodeRequest(encoded: [2, 1]) } == "request version")
-        #expect(field { try NodeRequest(encoded: [1, 9]) } == "kind")
-        #expect(field { try NodeResponse(encoded: [1, 2, 9, 0]) } == "outcome")
+        expectEqual(field { try NodeRequest(encoded: [2, 1]) }, "request version")
+        expectEqual(field { try NodeRequest(encoded: [1, 9]) }, "kind")
+        expectEqual(field { try NodeResponse(encoded: [1, 2, 9, 0]) }, "outcome")
         let longest = String(repeating: "a", count: 2_000)
         #expect((try? NodeResponse(encoded: NodeResponse.outcome(.refused(longest)).encoded)) != nil)
     }

@@ -33,7 +33,8 @@ import Testing
     @Test func busyLeadershipsAreSpreadAndIdleOnesEvenOutTheCounts() {
         let first: [UInt64] = [1, 1, 1, 2, 2, 2, 3, 3, 3]
         let leaders = balanced(first, rates: [900, 800, 700, 0, 0, 0, 0, 0, 0])
-        #expect(leaders.prefix(3).sorted() == [1, 2, 3] && leaders.sorted() == first)
+        #expect(leaders.prefix(3).sorted() == [1, 2, 3])
+        #expect(leaders.sorted() == first)
     }
 
     @Test func aSmallGainMovesNoLeadership() {

@@ -114,13 +114,13 @@ struct PlacementRecordTests {
         for count in bytes.indices {
             #expect(throws: FieldError.self) { try PlacementRecord(key: record.key, encoded: Array(bytes[..<count])) }
         }
-        #expect(field { try PlacementRecord(key: record.key, encoded: [2] + bytes.dropFirst()) } == "record version")
-        #expect(field { try PlacementRecord(key: record.key, encoded: [1, 1, 5, 1, 5, 1, 0]) } == "upper")
-        #expect(field { try PlacementRecord(key: record.key, encoded: [1, 1, 5, 1, 6, 1, 8]) } == "replicas")
-        #expect(field { try PlacementRecord(key: record.key, encoded: bytes + [0]) } == "later field")
+        expectEqual(field { try PlacementRecord(key: record.key, encoded: [2] + bytes.dropFirst()) }, "record version")
+        expectEqual(field { try PlacementRecord(key: record.key, encoded: [1, 1, 5, 1, 5, 1, 0]) }, "upper")
+        expectEqual(field { try PlacementRecord(key: record.key, encoded: [1, 1, 5, 1, 6, 1, 8]) }, "replicas")
+        expectEqual(field { try PlacementRecord(key: record.key, encoded: bytes + [0]) }, "later field")
         forEachMutation(of: bytes, seed: 1) { bytes in
             guard let read = try? PlacementRecord(key: record.key, encoded: bytes) else { return }
-            #expect((try? PlacementRecord(key: read.key, encoded: read.encoded())) == read)
+            expectEqual((try? PlacementRecord(key: read.key, encoded: read.encoded())), read)
         }
     }
 

@@ -177,7 +177,9 @@ struct UpgradeTests {
     @Test func recordsPreserveFieldsOfNewerVersions() throws {
         let bytes: [UInt8] = [1, 7, 2, 3, 1, 2, 0xAA, 0xBB]
         let record = try ClusterRecord(encoded: bytes)
-        #expect(record.revision == 7 && record.level == 2 && record.next == 3)
+        #expect(record.revision == 7)
+        #expect(record.level == 2)
+        #expect(record.next == 3)
         #expect(record.encoded == bytes)
         #expect(record.raised(to: 3).encoded == [1, 8, 3, 0, 1, 2, 0xAA, 0xBB])
         for count in 0..<4 {

@@ -43,7 +43,8 @@ import Testing
         let short = replica(NodeID(1), committed: position(2, 8))
         let long = replica(NodeID(2), committed: position(1, 3), termEnds: [position(1, 5), position(2, 10)])
         let takeover = try #require(Takeover(among: [short, long]))
-        #expect(takeover.successor == long && takeover.report.undecidedEntries == 2)
+        #expect(takeover.successor == long)
+        #expect(takeover.report.undecidedEntries == 2)
         #expect("\(takeover.configuration)" == "voters 2 learners 1 retired 3,4,5")
     }
 
@@ -69,7 +70,8 @@ import Testing
         let leader = replica(NodeID(1), committed: position(1, 1), group)
         var recovered = topology.recovered(from: [NodeID(2), NodeID(3)], leaders: [leader])
         #expect(recovered.nodes.map(\.state) == [.up, .gone, .gone, .gone, .gone])
-        #expect(recovered.groups[0].generation == 2 && recovered.groups[0].wantedVoters == [NodeID(1)])
+        #expect(recovered.groups[0].generation == 2)
+        #expect(recovered.groups[0].wantedVoters == [NodeID(1)])
         try expectEqual(recovered.apply(.join(NodeLocation(address: "a:1"), ticket: 1), heard: []), NodeID(6))
     }
 

@@ -45,9 +45,10 @@ struct TimelineTests {
         try expectEqual(machine.timelineRows(), ["a@30", "b@30", "kept@90"])
         try expectEqual(machine.bounds(around: 60).last, 30)
         let bounds = try machine.bounds(around: 30)
-        #expect(bounds.unchangedThrough == 89 && bounds.keys == [bytes(key("a")), bytes(key("b"))])
+        #expect(bounds.unchangedThrough == 89)
+        #expect(bounds.keys == [bytes(key("a")), bytes(key("b"))])
         try expectEqual(PartitionResponse(encoded: PartitionResponse.bounds(bounds).encoded), .bounds(bounds))
-        expect(try machine.bounds(around: 20).unchangedThrough < bounds.safePoint)
+        try expectComparison(machine.bounds(around: 20).unchangedThrough, <, bounds.safePoint)
         for _ in 0..<2 { try machine.step(collect(95)) }
         try expectEqual(machine.timelineRows(), [])
     }
@@ -166,7 +167,7 @@ struct TimelineTests {
             return try #require(response).get().last
         }
         let unindexed = try started.committed([.put(key("a"), "1")])
-        expect(try lastCommit(at: 1) >= unindexed)
+        try expectComparison(lastCommit(at: 1), >=, unindexed)
         let deleted = try started.committed([.delete(key("a"))])
         try expectEqual([1, 2, 3].map(lastCommit), [deleted, deleted, deleted])
     }

@@ -59,7 +59,9 @@ struct CoordinatorTests {
             Issue.record("\(actions)")
             return
         }
-        #expect(request.id == 7 && request.epoch == 1 && request.mintedAt == LogIndex(3))
+        #expect(request.id == 7)
+        #expect(request.epoch == 1)
+        #expect(request.mintedAt == LogIndex(3))
         #expect(
             coordinator.received(.outcome(.committed(9)), by: Self.left, isCertain: false) == [
                 .finish(.committed(9)), .end,
@@ -223,7 +225,8 @@ struct CoordinatorTests {
             Issue.record("\(actions)")
             return
         }
-        #expect(prepare.primary == bytes("a") && prepare.step == 1)
+        #expect(prepare.primary == bytes("a"))
+        #expect(prepare.step == 1)
     }
 
     @Test("Giving up reports unknown only if a commit was sent")

@@ -71,6 +71,7 @@ struct GarbageCollectionScheduleTests {
         let first = schedule.isDue(at: 100)
         schedule.failed(options, at: 130)
         let next = (schedule.isDue(at: 229), schedule.isDue(at: 230))
-        #expect(first && next == (false, true))
+        #expect(first)
+        #expect(next == (false, true))
     }
 }

@@ -47,7 +47,8 @@ import Testing
         started.cluster.run(milliseconds: 3_000)
         let spread = try commit((0..<120).map { Self.counted($0, at: Self.key + [$0]) }, started)
         let hot = try commit((0..<120).map { Self.counted($0) }, started)
-        #expect(hot.diskOperations <= 2 * spread.diskOperations && hot.diskOperations < 120)
+        #expect(hot.diskOperations <= 2 * spread.diskOperations)
+        #expect(hot.diskOperations < 120)
         let ordered = hot.versions.enumerated().sorted { $0.element < $1.element }
         for (earlier, (number, version)) in ordered.enumerated() {
             let created = earlier == 0 ? .zero : ordered[0].element

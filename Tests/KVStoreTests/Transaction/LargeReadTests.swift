@@ -74,7 +74,8 @@ import Testing
             let expected: StoredEntry.Content? = place % 2 == 0 ? .bytes(Self.value(place / 2)) : nil
             #expect(entry?.content == expected, "key \(place)")
         }
-        #expect(responses.longest > WireLimits.readBytes && responses.longest <= WireLimits.responseBytes)
+        #expect(responses.longest > WireLimits.readBytes)
+        #expect(responses.longest <= WireLimits.responseBytes)
         started.cluster.end()
     }
 
@@ -114,9 +115,11 @@ import Testing
         let found = try scan(at: moment)
         #expect(found.map(\.key) == Self.keys)
         for (number, entry) in found.enumerated() { #expect(entry.entry.content == .bytes(Self.value(number))) }
-        #expect(responses.longest > WireLimits.readBytes && responses.longest <= WireLimits.responseBytes)
+        #expect(responses.longest > WireLimits.readBytes)
+        #expect(responses.longest <= WireLimits.responseBytes)
         let now = try scan(at: started.timestamp())
-        #expect(now.count == Self.keys.count && now.allSatisfy { $0.entry.content == .bytes([]) })
+        #expect(now.count == Self.keys.count)
+        #expect(now.allSatisfy { $0.entry.content == .bytes([]) })
         started.cluster.end()
     }
 }

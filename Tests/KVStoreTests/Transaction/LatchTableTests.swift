@@ -53,7 +53,8 @@ struct LatchTableTests {
         latches.release(2)
         #expect(latches.holds(1) && !latches.isEmpty)
         latches.release(1)
-        #expect(latches.conflict(with: Claims(of: putting("k", "l"))) == nil && latches.isEmpty)
+        #expect(latches.conflict(with: Claims(of: putting("k", "l"))) == nil)
+        #expect(latches.isEmpty)
     }
 
     @Test("A transaction that reads and writes a key still blocks additions to it")

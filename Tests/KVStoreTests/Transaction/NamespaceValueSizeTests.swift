@@ -39,7 +39,7 @@ import Testing
         let last = EntryPage.Entry(key: key, entry: StoredEntry(.bytes(largest), version: Timestamp(1)))
         let page = EntryPage(entries: Array(repeating: small, count: count) + [last], next: key)
         let encoded = PartitionResponse.page(page).encoded
-        expect(encoded.count <= WireLimits.responseBytes)
+        expectComparison(encoded.count, <=, WireLimits.responseBytes)
         try expectEqual(PartitionResponse(encoded: encoded).encoded, encoded)
     }
 }

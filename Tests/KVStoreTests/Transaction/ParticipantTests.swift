@@ -116,7 +116,8 @@ struct ParticipantTests {
             Issue.record("it was not proposed")
             return
         }
-        #expect(commit.term == Term(3) && commit.timestamp == 20)
+        #expect(commit.term == Term(3))
+        #expect(commit.timestamp == 20)
         #expect(proposal.identity?.id == 1)
         #expect(applied(number, .committed(20)) == [.respond(number, .outcome(.committed(20)))])
         #expect(participant.isIdle && participant.latches.isEmpty)
@@ -142,7 +143,8 @@ struct ParticipantTests {
     mutating func additions() {
         let (first, _) = receive(oneRound(1, adding(1, to: "c")))
         let (second, actions) = receive(oneRound(2, adding(2, to: "c")))
-        #expect(actions == [.fetchTimestamp(second)] && first != second)
+        #expect(actions == [.fetchTimestamp(second)])
+        #expect(first != second)
     }
 
     @Test(
@@ -317,7 +319,8 @@ struct ParticipantTests {
         #expect(confirmed(early) == [.respond(early, Self.nothing)])
         let (late, _) = receive(read("a", at: 16))
         #expect(confirmed(late) == [])
-        #expect(tick(1) == [] && tick(participant.options.queryTicks) == [], "its time is not over")
+        #expect(tick(1) == [], "its time is not over")
+        #expect(tick(participant.options.queryTicks) == [], "its time is not over")
         now.cluster = 101
         #expect(tick(1) == [])
         #expect(tick(participant.options.queryTicks) == [.ask(holder(9), key: bytes("a"))])
@@ -354,7 +357,8 @@ struct ParticipantTests {
             Issue.record("it was not proposed")
             return
         }
-        #expect(step.floor == 40 && proposal.identity == nil)
+        #expect(step.floor == 40)
+        #expect(proposal.identity == nil)
     }
 
     @Test("A read does not wait for a prepare in progress, which commits later")

@@ -173,7 +173,8 @@ struct TimestampBatcherTests {
         #expect(batcher.given(40, to: 1) == [.init(caller: 1, timestamp: 40), .init(caller: 2, timestamp: 41)])
         #expect(batcher.send() == .init(batch: 2, count: 1))
         #expect(batcher.given(50, to: 2) == [.init(caller: 3, timestamp: 50)])
-        #expect(batcher.isIdle && batcher.send() == nil)
+        #expect(batcher.isIdle)
+        #expect(batcher.send() == nil)
     }
 
     @Test("A batch without a response is retried, and a late response is ignored")
@@ -214,7 +215,8 @@ struct ClusterClockTests {
     @Test("The clock advances from its last observation and ignores small steps back")
     func advances() {
         var clock = ClusterClock()
-        #expect(!clock.isSet && clock.now(.zero) == .zero)
+        #expect(!clock.isSet)
+        #expect(clock.now(.zero) == .zero)
         clock.observe(Timestamp(milliseconds: 1_000), at: .zero)
         let later = MonotonicTime.zero + .milliseconds(30)
         #expect(clock.now(later).milliseconds == 1_030)

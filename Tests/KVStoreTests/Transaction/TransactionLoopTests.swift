@@ -48,7 +48,8 @@ import Testing
             let keys = Array(repeating: Self.c + Array(repeating: 1, count: 100), count: count)
             let request = PartitionRequest.read(keys: keys, at: nil, attempt: nil)
             let decoded = try ReadWitness.decode(witness.prefixed(to: request.encoded()))
-            #expect(decoded.request == request && decoded.witness == (count == 1 ? witness : nil))
+            #expect(decoded.request == request)
+            #expect(decoded.witness == (count == 1 ? witness : nil))
         }
     }
 
@@ -68,7 +69,8 @@ import Testing
             ]
         )
         let counts = started.cluster.loop(1).transactionCounts
-        #expect(counts.rounds >= 2 && counts.committed >= 1)
+        #expect(counts.rounds >= 2)
+        #expect(counts.committed >= 1)
         started.cluster.end()
     }
 
@@ -180,7 +182,8 @@ import Testing
         }
         let began = started.cluster.nanoseconds
         _ = try started.committed([.init(key: Self.c, .put([1]))], at: other.rawValue)
-        #expect(lost == 3 && started.cluster.nanoseconds - began < 4_000_000_000)
+        #expect(lost == 3)
+        #expect(started.cluster.nanoseconds - began < 4_000_000_000)
         try expectEqual(started.latest(Self.c)?.content, .bytes([1]))
         started.cluster.end()
     }
@@ -242,7 +245,8 @@ import Testing
         var page: Result<EntryPage, TransactionError>?
         loop.scan(KeyRange([], Self.c), at: future, limit: ScanLimit(entries: 1), patience: .seconds(5)) { page = $0 }
         started.cluster.run(milliseconds: 20_000) { entries != nil && page != nil }
-        #expect(entries == .failure(refused) && page == .failure(refused))
+        #expect(entries == .failure(refused))
+        #expect(page == .failure(refused))
         let moment = try started.committed([.init(key: Self.a, .put([1])), .init(key: Self.c, .put([1]))])
         // Another node has not seen this timestamp yet, and verifies that it was issued.
         let seen = try started.read([Self.a, Self.c], at: moment, node: 3)
@@ -390,7 +394,8 @@ import Testing
             loop.latest(of: Self.c, patience: .seconds(20)) { response = $0 }
         }
         #expect(cluster.run(milliseconds: 1_000) { !broken.failures.isEmpty })
-        #expect(broken.failures == [.stateMachine(home, .engine(failure))] && response == nil)
+        #expect(broken.failures == [.stateMachine(home, .engine(failure))])
+        #expect(response == nil)
         broken.kill()
         #expect(cluster.run(milliseconds: 20_000) { response != nil })
         let entry = try #require(response).get()

@@ -94,7 +94,8 @@ struct FrameTests {
             var decoder = FrameDecoder.open
             var frames: [Frame] = []
             try decoder.decode(sample.bytes[..<count], into: &frames)
-            #expect(frames == Array(sample.frames.prefix(frames.count)) && frames.count < sample.frames.count)
+            #expect(frames == Array(sample.frames.prefix(frames.count)))
+            #expect(frames.count < sample.frames.count)
             try decoder.decode(sample.bytes[count...], into: &frames)
             #expect(frames == sample.frames)
         }
@@ -128,7 +129,8 @@ struct FrameTests {
         #expect(throws: FrameError.corruptHeader) { try decoder.decode(garbage[...], into: &frames) }
         #expect(throws: FrameError.corruptHeader) { try decoder.decode(sample.bytes[...], into: &frames) }
         #expect(throws: FrameError.corruptHeader) { try decoder.decode([], into: &frames) }
-        #expect(decoder.failure == .corruptHeader && frames.isEmpty)
+        #expect(decoder.failure == .corruptHeader)
+        #expect(frames.isEmpty)
     }
 
     @Test("Kinds and flags of later versions")
@@ -175,7 +177,8 @@ struct FrameTests {
         for message in sent { try encoder.append(message) }
         let bytes = encoder.takeBytes()
         let frames = try frames(in: bytes)
-        #expect(encoder.waitingBytes == 0 && encoder.takeBytes().isEmpty)
+        #expect(encoder.waitingBytes == 0)
+        #expect(encoder.takeBytes().isEmpty)
         for case .messages(let batch) in frames.dropLast() {
             #expect((1_000 - FrameHeader.bytes..<4_000).contains(batch.remainingBytes))
         }
@@ -214,13 +217,13 @@ struct FrameTests {
             )
         )
         var encoder = FrameEncoder()
-        #expect(field { try encoder.append(long) } == "chunk")
+        expectEqual(field { try encoder.append(long) }, "chunk")
         try encoder.append(sent[0])
-        #expect(field { try encoder.append(long) } == "chunk")
+        expectEqual(field { try encoder.append(long) }, "chunk")
         try encoder.append(sent[1])
         let most = [UInt8](repeating: 0, count: WireLimits.frameBytes - 10)
-        #expect(field { try encoder.appendRequest(id: .max, payload: most + [0]) } == "payload")
-        #expect(field { try encoder.appendReply(id: .max, payload: most + [0]) } == "payload")
+        expectEqual(field { try encoder.appendRequest(id: .max, payload: most + [0]) }, "payload")
+        expectEqual(field { try encoder.appendReply(id: .max, payload: most + [0]) }, "payload")
         let bytes = encoder.takeBytes()
         try expectEqual(receivedMessages(in: bytes), sent)
         try expectEqual(frames(in: bytes).count, 1)

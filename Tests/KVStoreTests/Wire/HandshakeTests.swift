@@ -47,8 +47,10 @@ struct HandshakeTests {
             var called = Handshake(hello(2, versions: others), expecting: nil)
             let one = try caller.receive(.hello(called.hello))
             let two = try called.receive(.hello(caller.hello))
-            #expect(one.version == version && two.version == version)
-            #expect(one.peer == called.hello && two.peer == caller.hello)
+            #expect(one.version == version)
+            #expect(two.version == version)
+            #expect(one.peer == called.hello)
+            #expect(two.peer == caller.hello)
             #expect(caller.state == .agreed(one))
         }
     }

@@ -60,11 +60,11 @@ struct MessageLimitTests {
     @Test("Message length is limited")
     func messages() {
         var batch = MessageBatch((Self.huge + [0])[...])
-        #expect(field { try batch.next() } == "message")
+        expectEqual(field { try batch.next() }, "message")
         batch = MessageBatch([3, 6, 1])
-        #expect(field { try batch.next() } == "message")
+        expectEqual(field { try batch.next() }, "message")
         batch = MessageBatch([0])
-        #expect(field { try batch.next() } == "kind")
+        expectEqual(field { try batch.next() }, "kind")
     }
 
     private func append(_ entries: [Entry]) -> StoreMessage {
@@ -166,7 +166,7 @@ struct MessageLimitTests {
             heartbeats: items(2 * WireLimits.bundleItems + 5),
             replies: replies
         )
-        #expect(field { try encode([.heartbeats(bundle)]) } == "heartbeats")
+        expectEqual(field { try encode([.heartbeats(bundle)]) }, "heartbeats")
         var encoder = FrameEncoder()
         try encoder.append(.heartbeats(bundle))
         let received = try receivedMessages(in: encoder.takeBytes())

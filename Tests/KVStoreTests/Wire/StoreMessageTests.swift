@@ -43,7 +43,7 @@ struct StoreMessageTests {
             return HeartbeatBundle.Item(partition: PartitionID(UInt64(3 * place)), term: Term(9), payload: heartbeat)
         }
         let bundle = HeartbeatBundle(from: NodeID(1), to: NodeID(2), heartbeats: items, replies: [])
-        expect(try encode([.heartbeats(bundle)]).count < 6_100)
+        try expectComparison(encode([.heartbeats(bundle)]).count, <, 6_100)
     }
 
     @Test("Any truncation is detected")
@@ -75,7 +75,7 @@ struct StoreMessageTests {
             var batch = MessageBatch(bytes[...])
             while let message = try? batch.next() {
                 accepted += 1
-                #expect((try? encode([message])).flatMap { try? decode($0).messages } == [message])
+                expectEqual((try? encode([message])).flatMap { try? decode($0).messages }, [message])
             }
             #expect(batch.remainingBytes == 0)
         }
@@ -89,7 +89,7 @@ struct StoreMessageTests {
         let fields = fields(of: try encode([sent]))
         try expectEqual(StoreMessage(fields: fields + [2, 2, 0xFF, 0xFF, 5, 0]), sent)
         for tail: [UInt8] in [[0], [2], [2, 1], [2, 2, 9], [3, 0, 2, 0]] {
-            #expect(field { try StoreMessage(fields: fields + tail) } == "later field", "\(tail)")
+            expectEqual(field { try StoreMessage(fields: fields + tail) }, "later field", "\(tail)")
         }
     }
 
@@ -104,11 +104,11 @@ struct StoreMessageTests {
             guard case .forwarded(let read)? = traced else { return #expect(Bool(false), "it is another message") }
             #expect(read.trace == "ab")
             #expect(read.content == message.content)
-            #expect(field { try StoreMessage(fields: fields + [1, 0]) } == "trace")
-            #expect(field { try StoreMessage(fields: fields + [1, 1, 0xFF]) } == "trace")
+            expectEqual(field { try StoreMessage(fields: fields + [1, 0]) }, "trace")
+            expectEqual(field { try StoreMessage(fields: fields + [1, 1, 0xFF]) }, "trace")
             let longest = [UInt8](repeating: 0x61, count: 128)
             #expect(throws: Never.self) { try StoreMessage(fields: fields + [1, 0x80, 1] + longest) }
-            #expect(field { try StoreMessage(fields: fields + [1, 0x81, 1] + longest + [0x61]) } == "trace")
+            expectEqual(field { try StoreMessage(fields: fields + [1, 0x81, 1] + longest + [0x61]) }, "trace")
         case .answer, .refused, .response:
             try expectEqual(StoreMessage(fields: fields + [1, 2, 0xFF, 0xFF]), sample.message)
         }

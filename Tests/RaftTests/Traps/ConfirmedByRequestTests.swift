@@ -88,11 +88,13 @@ struct ReadRoundTests {
         try leader.core.requestRead(ReadToken(2))
         #expect(Self.heartbeats(&leader) == [3])
         leader.tick()
-        #expect(Self.heartbeats(&leader).isEmpty && leader.reads.count == 1)
+        #expect(Self.heartbeats(&leader).isEmpty)
+        #expect(leader.reads.count == 1)
         leader.tick()
         #expect(Self.heartbeats(&leader) == [2, 3])
         reply(2, from: 2)
         try leader.core.requestRead(ReadToken(3))
-        #expect(Self.heartbeats(&leader) == [2] && leader.reads.count == 2)
+        #expect(Self.heartbeats(&leader) == [2])
+        #expect(leader.reads.count == 2)
     }
 }

@@ -42,7 +42,7 @@ struct ElectionTraps {
             }
             throw CancellationError()
         }
-        expect(try name(seed: 1) != name(seed: 2))
+        try expectComparison(name(seed: 1), !=, name(seed: 2))
     }
 
     @Test("8. A pre-vote changes no replica's term")

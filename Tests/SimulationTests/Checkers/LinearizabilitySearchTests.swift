@@ -107,6 +107,7 @@ struct RegisterConflictTests {
             if orderable == false { counts.broken += 1 }
             if conflict != nil { counts.conflicts += 1 }
         }
-        #expect(counts.conflicts > 200 && counts.conflicts * 2 > counts.broken, "\(counts)")
+        #expect(counts.conflicts > 200, "\(counts)")
+        #expect(counts.conflicts * 2 > counts.broken, "\(counts)")
     }
 }

@@ -110,7 +110,7 @@ import Testing
                     if transaction.attempt.locked.isEmpty { _ = try await database.transact { $0.put([1], at: key) } }
                     transaction.delete(key)
                 }
-                expect(cluster.now > start + .seconds(1))
+                expectComparison(cluster.now, >, start + .seconds(1))
                 try await group.waitForAll()
             }
         }

@@ -36,7 +36,7 @@ struct RegisterHistoryJSONLinesTests {
 
     @Test("are written as they were read")
     func writesBack() throws {
-        #expect(String(decoding: try read(Self.everyKind).jsonLines, as: UTF8.self) == Self.everyKind)
+        expectEqual(String(decoding: try read(Self.everyKind).jsonLines, as: UTF8.self), Self.everyKind)
     }
 
     @Test("may have spaces, empty lines, other line ends, other fields and no last line end")

@@ -73,7 +73,7 @@ import Testing
     @Test func aRepairIsReported() throws {
         let cluster = try cluster()
         try change(3, to: 9, in: cluster)
-        expect(try compare(cluster)?.state != .equal)
+        try expectComparison(compare(cluster)?.state, !=, .equal)
         cluster.run { result(in: cluster)?.state == .repaired }
         #expect(result(in: cluster)?.outvoted == [3])
         cluster.settle()

@@ -47,7 +47,7 @@ import Testing
         let end = try fill(cluster)
         cluster.join(1)
         _ = try ticks(until: 2, has: LogIndex(1), cluster)
-        expect(try ticks(until: 2, has: end, cluster) >= bytes / rate * 8 / 10)
+        try expectComparison(ticks(until: 2, has: end, cluster), >=, bytes / rate * 8 / 10)
         try expectEqual(cluster.loop(2).store.status(of: cluster.partition)?.base.index, .zero, "it got no snapshot")
         cluster.settle()
         #expect(cluster.state(of: 2) == .up)
@@ -60,7 +60,7 @@ import Testing
         cluster.kill(2)
         let end = try fill(cluster)
         cluster.start(2)
-        expect(try ticks(until: 2, has: end, cluster) < bytes / rate / 2)
+        try expectComparison(ticks(until: 2, has: end, cluster), <, bytes / rate / 2)
     }
 
     @Test func aVoterIsNotLimited() throws {
@@ -77,6 +77,6 @@ import Testing
         cluster.order(.move(cluster.partition, from: source, to: target))
         cluster.run { cluster.world.leader(of: cluster.partition)?.1.configuration.learners.isEmpty == false }
         cluster.start(lagging.rawValue)
-        expect(try ticks(until: lagging.rawValue, has: end, cluster) < bytes / rate / 2)
+        try expectComparison(ticks(until: lagging.rawValue, has: end, cluster), <, bytes / rate / 2)
     }
 }

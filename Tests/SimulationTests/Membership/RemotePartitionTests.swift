@@ -118,7 +118,7 @@ import Testing
         cluster.run { cluster[2].process?.loop?.store.receiving.ids.contains(cluster.partition) == true }
         let began = try cluster.loop(1).ticks
         cluster.run { cluster[2].process?.loop?.store.receiving.isEmpty == true }
-        expect(try cluster.loop(1).ticks - began >= bytes / rate * 9 / 10)
+        try expectComparison(cluster.loop(1).ticks - began, >=, bytes / rate * 9 / 10)
         cluster.settle()
         #expect(cluster.state(of: 2) == .up)
     }

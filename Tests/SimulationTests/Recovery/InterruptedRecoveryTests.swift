@@ -71,7 +71,7 @@ private final class RandomRecovery {
             #expect(entry.index < log.base.index || log.term(at: entry.index) == entry.term)
         }
         expect(try cluster.readPair(at: survivor).allSatisfy { $0 != nil })
-        expect(try cluster.commit(255, at: survivor) > newestCommit)
+        try expectComparison(cluster.commit(255, at: survivor), >, newestCommit)
         cluster.finish()
         #expect(lost.allSatisfy { cluster.state(of: $0) == .gone })
     }

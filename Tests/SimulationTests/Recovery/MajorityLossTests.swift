@@ -14,8 +14,10 @@ import Testing
         expect(try cluster.write(7, at: 1))
         cluster.loseForGood([2, 3])
         let report = try cluster.recoverFully([3, 2])
-        #expect(report.lost == [2, 3] && report.survivors == [1])
-        #expect(report.partitions.map(\.id) == [1, 2, 3] && report.partitions.map(\.node) == [1, 1, 1])
+        #expect(report.lost == [2, 3])
+        #expect(report.survivors == [1])
+        #expect(report.partitions.map(\.id) == [1, 2, 3])
+        #expect(report.partitions.map(\.node) == [1, 1, 1])
         #expect(cluster.voters == [[1], [1], [1]])
         #expect([cluster.state(of: 2), cluster.state(of: 3)] == [.gone, .gone])
         try expectEqual(cluster.value(at: 1), 7)
@@ -60,7 +62,7 @@ import Testing
         let report = try cluster.recoverFully([2, 3])
         #expect(report.partitions[1].lastWrite == kept)
         try expectEqual(cluster.readPair(at: 1), [1, 1])
-        expect(try cluster.commit(3, at: 1) > lost.advanced(by: .seconds(60)))
+        try expectComparison(cluster.commit(3, at: 1), >, lost.advanced(by: .seconds(60)))
         cluster.finish()
     }
 
@@ -121,7 +123,7 @@ import Testing
         #expect(report.partitions.map(\.id) == affected.map { UInt64($0 + 1) })
         try expectEqual(cluster.loop(survivor).store.term(of: StoreLoop.metaPartition)?.era, 0)
         try expectEqual(cluster.readPair(at: survivor), [1, 1])
-        expect(try cluster.commit(2, at: survivor) > before.advanced(by: .seconds(60)))
+        try expectComparison(cluster.commit(2, at: survivor), >, before.advanced(by: .seconds(60)))
         cluster.finish()
     }
 

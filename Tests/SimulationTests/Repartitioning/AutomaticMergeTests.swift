@@ -20,7 +20,7 @@ import Testing
         cluster.world.watchOwners()
         try cluster.put(1, at: keys)
         try cluster.load(keys, seconds: 8)
-        try #require(try partitions(cluster) == [1, 2, 3, 4])
+        try requireComparison(partitions(cluster), ==, [1, 2, 3, 4])
         return cluster
     }
 

@@ -70,7 +70,8 @@ import Testing
         _ = try cluster.order(.split(parent, at: cut)).get()
         cluster.run { cluster.world.nodes.topology?.group(child) != nil }
         cluster.kill(2)
-        #expect(cluster[2].engine == nil && cluster.world.leader(of: child) == nil)
+        #expect(cluster[2].engine == nil)
+        #expect(cluster.world.leader(of: child) == nil)
         try cluster[1].engine?.flush()
         cluster.run(seconds: 1)
         cluster.start(3)

@@ -31,6 +31,37 @@ package func expectEqual<Value: Equatable>(
     CallSite(fileID: fileID, filePath: filePath, line: line).fail(values, comment(), at: sourceLocation)
 }
 
+/// Like `expect(left < right)` with any operator, but a failure shows both values.
+package func expectComparison<Value>(
+    _ left: Value,
+    _ holds: (Value, Value) -> Bool,
+    _ right: Value,
+    _ comment: @autoclosure () -> Comment? = nil,
+    sourceLocation: SourceLocation? = nil,
+    fileID: StaticString = #fileID,
+    filePath: StaticString = #filePath,
+    line: Int = #line
+) {
+    guard !holds(left, right) else { return }
+    CallSite(fileID: fileID, filePath: filePath, line: line).fail(operands(left, right), comment(), at: sourceLocation)
+}
+
+/// Like `expectComparison`, but a failure also ends the test.
+package func requireComparison<Value>(
+    _ left: Value,
+    _ holds: (Value, Value) -> Bool,
+    _ right: Value,
+    _ comment: @autoclosure () -> Comment? = nil,
+    sourceLocation: SourceLocation? = nil,
+    fileID: StaticString = #fileID,
+    filePath: StaticString = #filePath,
+    line: Int = #line
+) throws {
+    guard !holds(left, right) else { return }
+    CallSite(fileID: fileID, filePath: filePath, line: line).fail(operands(left, right), comment(), at: sourceLocation)
+    throw RequirementFailed()
+}
+
 /// Like `expect(actual == nil)`, but a failure shows the value.
 package func expectNil<Value>(
     _ actual: Value?,
@@ -44,6 +75,12 @@ package func expectNil<Value>(
     let values = ["actual: \(String(describingForTest: actual))"]
     CallSite(fileID: fileID, filePath: filePath, line: line).fail(values, comment(), at: sourceLocation)
 }
+
+private func operands<Value>(_ left: Value, _ right: Value) -> [String] {
+    ["left:  \(String(describingForTest: left))", "right: \(String(describingForTest: right))"]
+}
+
+private struct RequirementFailed: Error {}
 
 private struct CallSite {
     let fileID: StaticString

@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -26,11 +27,11 @@ import Testing
             let token = try await world.invite("berta", as: "owner", by: carl)
             try await world.end(ending, for: carl)
 
-            #expect(try await world.mails("message-to-donors", to: "grace").count == (ending == nil ? 1 : 0))
-            #expect(try await world.mails("team-invitation", to: "berta").count == (ending == nil ? 1 : 0))
+            try await expectEqual(world.mails("message-to-donors", to: "grace").count, (ending == nil ? 1 : 0))
+            try await expectEqual(world.mails("team-invitation", to: "berta").count, (ending == nil ? 1 : 0))
             let status = try await world.get(world.uri + "/messages/\(message)").json["status"].string
             #expect(status == (ending == nil ? "sent" : "stopped"))
-            #expect(try await world.accept(token, as: world.client.user("berta")) == (ending == nil ? 200 : 410))
+            try await expectEqual(world.accept(token, as: world.client.user("berta")), (ending == nil ? 200 : 410))
         }
     }
 
@@ -45,10 +46,10 @@ import Testing
             try await world.end(ending, for: carl)
 
             for suffix in ["", "-\(world.owner.id)"] {
-                #expect(try await world.accept(read.replacing("-\(carl.id)", with: suffix), as: berta) == 410)
+                try await expectEqual(world.accept(read.replacing("-\(carl.id)", with: suffix), as: berta), 410)
             }
-            #expect(try await world.accept(read, as: berta) == (ending == nil ? 200 : 410))
-            #expect(try await world.accept(mailed, as: berta) == (ending == .block || ending == .removal ? 200 : 410))
+            try await expectEqual(world.accept(read, as: berta), (ending == nil ? 200 : 410))
+            try await expectEqual(world.accept(mailed, as: berta), (ending == .block || ending == .removal ? 200 : 410))
         }
     }
 
@@ -61,7 +62,7 @@ import Testing
                 #"{"ticketTypeId": "\#(seat)", "name": "Grace", "email": "grace@example.org", "payment": "link"}"#
             try await world.create(event + "/staff-orders", order, as: carl)
             try await world.end(ending, for: carl)
-            #expect(try await world.mails("order-payment-requested", to: "grace").count == (ending == nil ? 1 : 0))
+            try await expectEqual(world.mails("order-payment-requested", to: "grace").count, (ending == nil ? 1 : 0))
         }
     }
 
@@ -74,11 +75,11 @@ import Testing
             let seat = try await world.create(event + "/ticket-types", #"{"name": "Seat", "price": 0}"#)
             let places = #"{"eventId": "\#(world.event)", "items": [{"ticketTypeId": "\#(seat)", "quantity": 1}]}"#
             try await world.create("/v1/reservations", places, as: berta)
-            try #require(try await world.post(event + "/paddles", "{}").status == 200)
+            try await requireComparison(world.post(event + "/paddles", "{}").status, ==, 200)
             try await world.create(event + "/commitments", #"{"paddle": 101, "amount": 5000}"#)
             try await world.end(ending, for: berta)
             try await world.runJobs(after: .seconds(3_601))
-            #expect(try await world.mails("commitments-due", to: "berta").count == (ending == nil ? 1 : 0))
+            try await expectEqual(world.mails("commitments-due", to: "berta").count, (ending == nil ? 1 : 0))
         }
     }
 
@@ -97,7 +98,7 @@ import Testing
             try await world.put("/bank-account", #"{"bankAccount": "DE89370400440532013000"}"#)
 
             for notice in ["new-gifts", "bank-account-changed"] {
-                #expect(try await world.mails(notice, to: "carl").count == (ending == nil ? 1 : 0), "\(notice)")
+                try await expectEqual(world.mails(notice, to: "carl").count, (ending == nil ? 1 : 0), "\(notice)")
             }
             #expect((world.webhookRequests > 0) == (ending == nil))
         }
@@ -111,11 +112,11 @@ import Testing
         try await CharityWorld.run { world in
             try await world.moderate(world.uri + "/approve")
             try await world.recordGift(sendsReceipt: true)
-            #expect(try await world.post(world.uri + "/statement-mailings", #"{"year": 2024}"#).status == 202)
+            try await expectEqual(world.post(world.uri + "/statement-mailings", #"{"year": 2024}"#).status, 202)
             try await world.end(ending, for: world.owner)
             for _ in 0..<2 { try await world.runJobs(after: .seconds(2)) }
             for notice in ["offline-gift-receipt", "yearly-statement"] {
-                #expect(try await world.mails(notice, to: "grace").count == (ending == nil ? 1 : 0), "\(notice)")
+                try await expectEqual(world.mails(notice, to: "grace").count, (ending == nil ? 1 : 0), "\(notice)")
             }
         }
     }
@@ -134,17 +135,17 @@ import Testing
             #expect(begun.status == 202)
             try await world.end(ending, for: carl)
             for _ in 0..<2 { try await world.runJobs(after: .seconds(2)) }
-            #expect(try await world.mails("yearly-statement", to: "grace").count == (ending == nil ? 1 : 0))
+            try await expectEqual(world.mails("yearly-statement", to: "grace").count, (ending == nil ? 1 : 0))
         }
     }
 
     @Test func aHiddenOrganizationIsToldThatItCannotMailAReceipt() async throws {
         try await DonorWorld.run { world async throws in
-            #expect(try await world.client.send(.post, world.root + "/hide").status < 300)
+            try await expectComparison(world.client.send(.post, world.root + "/hide").status, <, 300)
             let donor = #", "donor": {"name": "Grace", "email": "grace@example.org"}"#
-            #expect(try await world.record(1, donor + #", "sendReceipt": true"#).code == "organization-hidden")
-            #expect(try await world.record(2, donor).status == 201)
-            #expect(try await world.items("/gifts").count == 1)
+            try await expectEqual(world.record(1, donor + #", "sendReceipt": true"#).code, "organization-hidden")
+            try await expectEqual(world.record(2, donor).status, 201)
+            try await expectEqual(world.items("/gifts").count, 1)
         }
     }
 
@@ -175,18 +176,18 @@ import Testing
             for _ in 0..<10 { try await world.create("/v1/events", details) }
             try await world.moderate("/v1/events/\(world.create("/v1/events", details))/hide")
             for _ in 0..<2 { try await world.moderate(world.uri + "/hide") }
-            #expect(try await world.notifications("organization-hidden", of: world.owner).count == 1)
+            try await expectEqual(world.notifications("organization-hidden", of: world.owner).count, 1)
             try await world.create("/v1/events", details)
             try await world.moderate("/v1/events/\(world.event)/show")
-            #expect(try await listed() == 0)
+            try await expectEqual(listed(), 0)
             let hidden = try await world.client.send(.get, "/v1/moderation/hidden-organizations").json["items"].array
             #expect(hidden?.map { $0["organizationId"].string } == [world.organization])
             let invitee = #"{"email": "ada@example.org", "role": "member"}"#
-            #expect(try await world.post(world.uri + "/invitations", invitee).code == "organization-hidden")
+            try await expectEqual(world.post(world.uri + "/invitations", invitee).code, "organization-hidden")
 
             try await world.moderate(world.uri + "/show")
-            #expect(try await world.notifications("organization-shown", of: world.owner).count == 1)
-            #expect(try await listed() == 12)
+            try await expectEqual(world.notifications("organization-shown", of: world.owner).count, 1)
+            try await expectEqual(listed(), 12)
             try await world.give(100, as: berta)
         }
     }
@@ -194,15 +195,15 @@ import Testing
     @Test func theConsoleHidesAPersonalOrganizationOnceTheUpgradeIsFinished() async throws {
         try await Site.test { site async throws in
             site.server.backend.level = .realMoney
-            #expect(try await site.admin("/v1/organizations/\(site.olga.id)/hide") == 409)
+            try await expectEqual(site.admin("/v1/organizations/\(site.olga.id)/hide"), 409)
             site.server.backend.level = .newest
-            #expect(try await site.admin("/v1/organizations/5/hide") == 404)
+            try await expectEqual(site.admin("/v1/organizations/5/hide"), 404)
             let admin = try await site.browser("admin", "secret")
             let page = try await admin.open("/console/moderation/organizations?q=\(site.olga.id)")
             #expect(try await admin.send(page.form(), ["step": "hide"]).text.contains("Personal organization of olga"))
             try await site.runJobs()
-            #expect(try await site.give().status == 422)
-            #expect(try await site.reserve(as: site.dora).status == 422)
+            try await expectEqual(site.give().status, 422)
+            try await expectEqual(site.reserve(as: site.dora).status, 422)
         }
     }
 
@@ -211,8 +212,8 @@ import Testing
         try await Site.test { site async throws in
             let (event, organization) = ("/v1/events/\(site.event)", "/v1/organizations/\(site.olga.id)")
             let present = #", "complimentary": true, "userId": "\#(site.dora.id)""#
-            #expect(try await site.reserve(as: site.olga, more: present).status == 201)
-            #expect(try await site.admin(organization + "/approve") == 204)
+            try await expectEqual(site.reserve(as: site.olga, more: present).status, 201)
+            try await expectEqual(site.admin(organization + "/approve"), 204)
             let version = try await site.client.send(.post, event + "/hide").headers[.eTag]
             let moved = try await site.client.send(
                 .patch,
@@ -230,9 +231,9 @@ import Testing
             let before = try await site.notifications(of: site.dora)
             #expect(!before.contains("event-moved"))
 
-            #expect(try await site.admin(event + "/show") == 200)
+            try await expectEqual(site.admin(event + "/show"), 200)
             site.server.backend.advance(by: .seconds(601))
-            #expect(try await site.notifications(of: site.dora) == ["event-moved"] + before)
+            try await expectEqual(site.notifications(of: site.dora), ["event-moved"] + before)
         }
     }
 
@@ -254,7 +255,8 @@ import Testing
                 body: #"{"name": "Merger"}"#
             )
             let export = try await world.get("/v1/users/me/export", as: carl).text
-            #expect(export.contains(id) && export.contains("Merger") == (ending == nil))
+            #expect(export.contains(id))
+            #expect(export.contains("Merger") == (ending == nil))
         }
     }
 
@@ -262,12 +264,13 @@ import Testing
         try await CharityWorld.run { world in
             let carl = try await world.client.user("carl")
             try await world.put("/members/\(carl.id)", #"{"role": "owner"}"#)
-            #expect(
-                try await world.client.send(.delete, world.uri + "/members/\(world.owner.id)", as: carl).status == 204
+            try await expectEqual(
+                world.client.send(.delete, world.uri + "/members/\(world.owner.id)", as: carl).status,
+                204
             )
             for name in ["amelie", "carl"] {
                 for notice in ["owner-added", "owner-removed"] {
-                    #expect(try await world.mails(notice, to: name).count == 1, "\(notice) to \(name)")
+                    try await expectEqual(world.mails(notice, to: name).count, 1, "\(notice) to \(name)")
                 }
             }
         }
@@ -276,10 +279,10 @@ import Testing
     @Test func onlyAMemberWhoHadAcceptedIsToldOfTheirRemoval() async throws {
         try await CharityWorld.run { world in
             let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
-            #expect(try await world.accept(world.invite("carl", as: "member", by: world.owner), as: carl) == 200)
+            try await expectEqual(world.accept(world.invite("carl", as: "member", by: world.owner), as: carl), 200)
             try await world.put("/members/\(berta.id)", #"{"role": "manager"}"#)
             for user in [berta, carl] { try await world.end(.removal, for: user) }
-            #expect(try await world.mails("role-ended", to: "carl").count == 1)
+            try await expectEqual(world.mails("role-ended", to: "carl").count, 1)
             #expect(try await world.mails("role-ended", to: "berta").isEmpty)
         }
     }
@@ -287,7 +290,7 @@ import Testing
 
 extension CharityWorld {
     fileprivate func moderate(_ uri: String) async throws {
-        try #require(try await client.send(.post, uri).status < 300)
+        try await requireComparison(client.send(.post, uri).status, <, 300)
     }
 
     fileprivate func end(_ ending: Grant.Ending?, for user: TestUser) async throws {
@@ -295,7 +298,7 @@ extension CharityWorld {
         case .block: try await moderate("/v1/users/\(user.id)/block")
         case .hiding: try await moderate(uri + "/hide")
         case .removal:
-            try #require(try await client.send(.delete, uri + "/members/\(user.id)", as: owner).status == 204)
+            try await requireComparison(client.send(.delete, uri + "/members/\(user.id)", as: owner).status, ==, 204)
         case nil: break
         }
     }
@@ -311,7 +314,7 @@ extension CharityWorld {
 
     fileprivate func addOwner(_ name: String) async throws -> TestUser {
         let user = try await client.user(name)
-        try #require(try await accept(invite(name, as: "owner", by: owner), as: user) == 200)
+        try await requireComparison(accept(invite(name, as: "owner", by: owner), as: user), ==, 200)
         return user
     }
 

@@ -158,11 +158,14 @@ import Testing
             // A donor's address, an account's, and an unused one.
             for address in [GuestScene.address, "olga@example.org", "nemo@example.org"] {
                 let answer = try await scene.send(.post, "/v1/guests", "", #"{"name": "M", "email": "\#(address)"}"#)
-                #expect(answer.status == 201 && answer.json.object?.keys.sorted() == ["accessToken"])
+                #expect(answer.status == 201)
+                #expect(answer.json.object?.keys.sorted() == ["accessToken"])
                 let token = try #require(answer.json["accessToken"].string)
                 let pass = try #require(scene.server.tokens.guests.pass(in: token[...]))
                 // A minted id would reveal the age of the guest user.
-                #expect(pass.user.isGuest && pass.mark.name == "M" && !pass.mark.isConfirmed)
+                #expect(pass.user.isGuest)
+                #expect(pass.mark.name == "M")
+                #expect(!pass.mark.isConfirmed)
                 let asked = try await scene.send(.post, "/v1/guests/sign-in-links", "", #"{"email": "x\#(address)"}"#)
                 #expect(asked.status == 202)
             }
@@ -262,7 +265,8 @@ import Testing
 
             let owner = try await scene.visit()
             let given = try await scene.send(.post, "/v1/donations", owner, scene.gift(), key: "first")
-            #expect(given.status == 201 && given.headers[.idempotentReplayed] == nil, "\(given.text)")
+            #expect(given.status == 201, "\(given.text)")
+            #expect(given.headers[.idempotentReplayed] == nil, "\(given.text)")
             _ = try await scene.link(to: try #require(given.json["id"].string))
             _ = try await scene.make("/v1/reservations", scene.places(scene.seat, 3), owner)
             try await expectEqual(scene.send(.post, "/v1/reservations", owner, guess).status, 422)

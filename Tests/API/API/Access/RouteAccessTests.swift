@@ -193,7 +193,8 @@ import Testing
                     .ifMatch: "\"1\"",
                 ]
                 let answer = try await client.send(route.method, resources.uri(route), headers, body: route.body)
-                #expect(answer.status == 401 && answer.code == "unauthenticated", "\(route)")
+                #expect(answer.status == 401, "\(route)")
+                #expect(answer.code == "unauthenticated", "\(route)")
                 #expect(answer.headers[.wwwAuthenticate] != nil, "\(route)")
             }
             #expect(server.backend.contents == before)
@@ -233,7 +234,8 @@ import Testing
                     ifMatch: "\"1\"",
                     body: route.body
                 )
-                #expect(answer.status == 403 && answer.code == "forbidden", "\(route)")
+                #expect(answer.status == 403, "\(route)")
+                #expect(answer.code == "forbidden", "\(route)")
             }
             #expect(server.backend.contents == before)
             Self.expectUntouched(server)

@@ -60,7 +60,8 @@ import Testing
             let browser = try await site.browser(site.olga)
             for page in ["", "/gifts", "/gifts/\(transaction)", "/money"] {
                 let window = try await browser.open("/organize/\(site.event)" + page)
-                #expect(window.status == 200 && !window.text.contains("dora"))
+                #expect(window.status == 200)
+                #expect(!window.text.contains("dora"))
             }
         }
     }

@@ -49,7 +49,7 @@ import Testing
         try await ConsentScene.run { scene in
             for kind in [Invitation.Kind.membership, .ticket] { try await scene.invite(kind) }
             for (step, kinds) in [("/hide", []), ("/show", ["membership", "ticket", "ticket"])] {
-                expect(try await scene.api.client.send(.post, scene.api.organization + step).status < 300)
+                try await expectComparison(scene.api.client.send(.post, scene.api.organization + step).status, <, 300)
                 try await scene.api.pass()
                 try await expectEqual(scene.openKinds(), kinds)
             }
@@ -129,7 +129,8 @@ import Testing
             try await scene.create("ticket", "/v1/tickets/\(ticket)/transfer", "{\(email)}")
             try await Self.recordCheque(from: #"{"name": "A donor", \#(email)}"#, &scene)
             let found = try await ConsentCrawl(scene).found
-            #expect(!found.isEmpty && found.filter { !$0.value.isSubset(of: ["windmill", "lamancha"]) } == [:])
+            #expect(!found.isEmpty)
+            #expect(found.filter { !$0.value.isSubset(of: ["windmill", "lamancha"]) } == [:])
         }
     }
 

@@ -41,7 +41,7 @@ import Testing
             }
             try await expectNoRepeats(path)
             scene.world.pay(session: session.id, at: scene.now)
-            try #require(try await scene.callBack(session) == 200)
+            try await requireComparison(scene.callBack(session), ==, 200)
             try await expectNoRepeats(path)
         }
     }
@@ -70,7 +70,7 @@ import Testing
                 _ = try await browser.send(browser.open("/causes/\(world.event)").form(), typed)
                 let session = try #require(gateway.sessions.last)
                 gateway.world.pay(session: session.id, at: gateway.now)
-                try #require(try await gateway.callBack(session) == 200)
+                try await requireComparison(gateway.callBack(session), ==, 200)
                 let path = session.parameters.successURL.drop { $0 != "/" }.dropFirst(2).drop { $0 != "/" }
                 let thanks = try await browser.open(String(path))
                 #expect(thanks.text.contains("Your $3 has arrived"), "\(thanks.text)")

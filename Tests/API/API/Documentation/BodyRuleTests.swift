@@ -59,7 +59,11 @@ import Testing
                     )
                     let pointers = answer.json["errors"].array?.compactMap { $0["pointer"].string } ?? []
                     #expect(
-                        answer.status == 422 && pointers.contains(violation.pointer),
+                        answer.status == 422,
+                        "\(operation.method) \(operation.path): \(violation.rule) at \(violation.pointer): \(answer.text)"
+                    )
+                    #expect(
+                        pointers.contains(violation.pointer),
                         "\(operation.method) \(operation.path): \(violation.rule) at \(violation.pointer): \(answer.text)"
                     )
                     count += 1

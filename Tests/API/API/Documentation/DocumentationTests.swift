@@ -67,7 +67,8 @@ import Testing
             #expect(schema.object == ["$ref": .string("#/components/schemas/Problem")], "\(name)")
         }
         let status = document["components"]["schemas"]["Webhook"]["properties"]["status"]
-        #expect(status["enum"] == .null && status["x-extensible-enum"].array?.count == 2)
+        #expect(status["enum"] == .null)
+        #expect(status["x-extensible-enum"].array?.count == 2)
         let change = document["paths"]["/v1/webhooks/{webhook}"]["patch"]["requestBody"]["content"]["application/json"]
         #expect(change["schema"]["properties"]["status"]["enum"].array?.count == 2)
     }
@@ -85,10 +86,12 @@ import Testing
         try await TestServer().test { client async throws in
             for (path, type) in [("/openapi.json", "application/json"), ("/docs", "text/html; charset=utf-8")] {
                 let first = try await client.send(.get, path, [.authorization: ""])
-                #expect(first.status == 200 && first.headers[.contentType] == type)
+                #expect(first.status == 200)
+                #expect(first.headers[.contentType] == type)
                 let tag = try #require(first.headers[.eTag])
                 let again = try await client.send(.get, path, [.authorization: "", .ifNoneMatch: tag])
-                #expect(again.status == 304 && again.bytes.isEmpty)
+                #expect(again.status == 304)
+                #expect(again.bytes.isEmpty)
             }
         }
     }

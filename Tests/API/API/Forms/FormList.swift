@@ -17,7 +17,9 @@ struct FormList {
         init(_ line: Substring) throws {
             let parts = line.components(separatedBy: " | ")
             let words = parts[0].components(separatedBy: " ")
-            try #require(parts.count == 4 && words.count >= 4 && words[0] == "edit", "\(line)")
+            try #require(parts.count == 4, "\(line)")
+            try #require(words.count >= 4, "\(line)")
+            try #require(words[0] == "edit", "\(line)")
             (template, user, address, otherAddress) = (words[1], words[2], words[3], words.dropFirst(4).first)
             field = String(parts[1].prefix { $0 != "=" })
             theirs = String(parts[1].dropFirst(field.count + 1))

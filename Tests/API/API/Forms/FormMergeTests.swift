@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import APIFrame
@@ -26,7 +27,7 @@ import Testing
 
     @Test func aBrowsersLineEndingsAreNoChange() throws {
         let form = Self.sent(["agenda": "a\r\nb"], shown: ["agenda": "a\nb\n"])
-        #expect(try form.merged(with: Self.stored(["agenda": "c"])).text("agenda") == "c")
+        try expectEqual(form.merged(with: Self.stored(["agenda": "c"])).text("agenda"), "c")
     }
 
     @Test func savingAfterAConflictOverwritesOnlyWhatWasShown() throws {
@@ -35,28 +36,30 @@ import Testing
         #expect(refused.faults.map(\.savedText) == ["theirs"])
         let again = Form(for: .nobody, refused.values)
         let merged = try again.merged(with: Self.stored(theirs))
-        #expect(merged.text("minutes") == "mine" && merged.text("agenda") == "new")
-        #expect(try Self.conflict(again, ["minutes": "later"]).faults.map(\.savedText) == ["later"])
+        #expect(merged.text("minutes") == "mine")
+        #expect(merged.text("agenda") == "new")
+        try expectEqual(Self.conflict(again, ["minutes": "later"]).faults.map(\.savedText), ["later"])
     }
 
     @Test func anotherRefusalDoesNotHideAConflict() throws {
         let theirs = ["minutes": "theirs", "agenda": "new"]
         let shown = Self.sent(["minutes": "mine"], shown: [:]).editing(stored: Self.stored(theirs))
-        #expect(shown.text("minutes") == "mine" && shown.text("agenda") == "new")
-        #expect(try Self.conflict(shown, theirs).faults.map(\.name) == ["minutes"])
+        #expect(shown.text("minutes") == "mine")
+        #expect(shown.text("agenda") == "new")
+        try expectEqual(Self.conflict(shown, theirs).faults.map(\.name), ["minutes"])
     }
 
     @Test func aCombinationOfCoupledFieldsIsReviewed() throws {
         let form = Self.sent(["start": "11", "zone": "UTC"], shown: ["start": "10", "zone": "UTC"])
         let refused = try Self.conflict(form, ["start": "10", "zone": "CET"])
-        #expect(
-            refused.faults.map(\.name) == ["zone"] && refused.text("start") == "11" && refused.text("zone") == "CET"
-        )
+        #expect(refused.faults.map(\.name) == ["zone"])
+        #expect(refused.text("start") == "11")
+        #expect(refused.text("zone") == "CET")
     }
 
     @Test func aPageOfAnEarlierReleaseOverwritesNothingUnseen() throws {
         let form = Form(for: .nobody, ["version": "1", "name": "Board"])
-        #expect(try Self.conflict(form, ["name": "Board", "agenda": "new"]).faults.map(\.savedText) == ["new"])
+        try expectEqual(Self.conflict(form, ["name": "Board", "agenda": "new"]).faults.map(\.savedText), ["new"])
     }
 
     @Test func itemsKeepTheirRowsWhenTheListChanges() {
@@ -64,7 +67,8 @@ import Testing
         func rows(_ names: String...) -> FormRows {
             FormRows(names.map { ($0, $0) }, fields: ("zone", "zone"), from: 1, in: form)
         }
-        #expect(rows("Theirs", "B").stored == [4, 2] && rows("Theirs", "B").others == [1, 3])
+        #expect(rows("Theirs", "B").stored == [4, 2])
+        #expect(rows("Theirs", "B").others == [1, 3])
         #expect(rows("A", "Renamed", "Mine").stored == [1, 2, 3], "a repeated form adds nothing")
     }
 }

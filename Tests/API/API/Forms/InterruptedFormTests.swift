@@ -1,6 +1,7 @@
 import HTTPTypes
 import ModelStore
 import NIOConcurrencyHelpers
+import TestAssertions
 import Testing
 
 @testable import API
@@ -62,7 +63,8 @@ import Testing
                 }
                 if remaining.withLockedValue({ $0 > 0 }) { break }
                 let stored = try await browser.open(address).editForm().fields
-                #expect(stored[theirs] == value && stored[mine] == value)
+                #expect(stored[theirs] == value)
+                #expect(stored[mine] == value)
             }
             #expect(point > 3, "the request was hardly interrupted")
         }
@@ -91,7 +93,8 @@ import Testing
             let form = try await browser.send(blank, ["guest2-last": "Lee"]).editForm()
             for (name, status) in [("Lee", 422), ("Kim", 200), ("Kim", 200), ("Fox", 409)] {
                 let page = try await browser.send(form, ["guest2-last": name, "guest2-replace": "yes"])
-                #expect(try page.status == status && page.editForm().fields["guest2-last"] == name)
+                expectEqual(page.status, status)
+                try expectEqual(page.editForm().fields["guest2-last"], name)
             }
         }
     }
@@ -108,7 +111,8 @@ import Testing
                 ["username": "ada", "password": "password of ada"]
             )
             let stored = try await browser.send(next.editForm()).editForm().fields
-            #expect(stored["terms"] == terms && stored["legalName"] == "Wells Trust")
+            #expect(stored["terms"] == terms)
+            #expect(stored["legalName"] == "Wells Trust")
         }
     }
 
@@ -132,7 +136,9 @@ import Testing
             var gone = Browser.WebForm(head: "", body: "", on: "/organizations/5/profile")
             gone.fields = form.fields
             let page = try await browser.send(gone, ["terms": "Our <new> terms", "password": "a secret"])
-            #expect(page.status == 404 && page.text.contains("Our <new> terms") && !page.html.contains("a secret"))
+            #expect(page.status == 404)
+            #expect(page.text.contains("Our <new> terms"))
+            #expect(!page.html.contains("a secret"))
         }
     }
 }

@@ -62,7 +62,8 @@ import Testing
         let (showsTheirs, kept) = (
             conflict.html.contains("saved-text\">\(theirs)<"), try conflict.editForm().fields[field]
         )
-        #expect(showsTheirs && kept == edit.rival, "\(edit.address) does not show both texts")
+        #expect(showsTheirs, "\(edit.address) does not show both texts")
+        #expect(kept == edit.rival, "\(edit.address) does not show both texts")
 
         let saved = try await save(opened, mine, status: 200)
         var missing = mine.merging([field: theirs]) { $1 }

@@ -26,7 +26,7 @@ import Testing
                 0x04, 0x10, 0x11, 0x21, 0x28, 0x2A, 0x2E, 0x33, 0x3B, 0x40, 0x41, 0x43, 0x44, 0x47, 0x63, 0x78,
             ]
             #expect(expected.subtracting(world.markedTables) == [])
-            expect(try await Self.markedPages(world).count > 2)
+            try await expectComparison(Self.markedPages(world).count, >, 2)
 
             let answer = try await world.deleteAccount()
             try #require(answer.status == 204, "\(answer.text)")
@@ -96,7 +96,8 @@ import Testing
             var seen = Set(pending)
             while let address = pending.popLast() {
                 let page = try await browser.open(address)
-                #expect(page.status != 404 && page.status < 500, "\(address) for \(username)")
+                #expect(page.status != 404, "\(address) for \(username)")
+                #expect(page.status < 500, "\(address) for \(username)")
                 if !World.marks(in: page.html).isEmpty { marked.append(address) }
                 for link in page.html.split(separator: "<a ").dropFirst() {
                     guard let start = link.firstRange(of: "href=\"")?.upperBound else { continue }
@@ -198,7 +199,8 @@ import Testing
             let uri = "/v1/users/\(world.zelda.id)/debt/write-off"
             try await expectEqual(world.client.send(.post, uri, [.idempotencyKey: "k"], body: order).status, 201)
             let export = try await world.client.send(.get, "/v1/users/me/export", as: world.zelda).json
-            #expect(export["disputes"].array?.count == 1 && export["debtSettlements"].array?.count == 1)
+            #expect(export["disputes"].array?.count == 1)
+            #expect(export["debtSettlements"].array?.count == 1)
             try await expectEqual(world.deleteAccount().status, 204)
             try await world.expectValid()
         }
@@ -214,7 +216,7 @@ import Testing
                 #"{"url": "https://example.org/"}"#,
                 as: world.zelda
             )
-            expect(try await client.send(.post, "/v1/users/\(world.zelda.id)/block").status < 300)
+            try await expectComparison(client.send(.post, "/v1/users/\(world.zelda.id)/block").status, <, 300)
 
             try await expectEqual(client.send(.delete, "/v1/users/\(world.zelda.id)").status, 204)
             try await world.runJobs()
@@ -338,14 +340,17 @@ import Testing
 
             let form = try await browser.open("/me/data/delete").form()
             let wrong = try await browser.send(form, ["password": "another"])
-            #expect(wrong.status == 403 && wrong.text.contains("The password is incorrect"))
+            #expect(wrong.status == 403)
+            #expect(wrong.text.contains("The password is incorrect"))
             try await world.topUp(500)
             let refused = try await browser.send(form, ["password": World.password])
-            #expect(refused.status == 409 && refused.text.contains("The wallet still holds money in USD"))
+            #expect(refused.status == 409)
+            #expect(refused.text.contains("The wallet still holds money in USD"))
             _ = try await world.give(500)
 
             let done = try await browser.send(form, ["password": World.password])
-            #expect(done.text.contains("Your account has been deleted") && World.marks(in: done.html) == [])
+            #expect(done.text.contains("Your account has been deleted"))
+            #expect(World.marks(in: done.html) == [])
             #expect(browser.session == nil)
         }
     }
@@ -360,7 +365,8 @@ import Testing
             let search = try await browser.open("/console/personal-data").form()
             expect(try await browser.send(search, ["user": "nobody"]).text.contains("There is no such user"))
             let found = try await browser.send(search, ["user": World.username])
-            #expect(found.address == page && found.text.contains("Data of \(World.name)"))
+            #expect(found.address == page)
+            #expect(found.text.contains("Data of \(World.name)"))
             expect(try await browser.open(page + "/export.json").html.contains(World.email))
 
             expect(try await browser.send(found.form()).text.contains("Tick the box"))

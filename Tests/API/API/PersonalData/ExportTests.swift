@@ -55,7 +55,8 @@ import Testing
             #expect(foreign.json["donations"].array?.map { $0["id"].string } == [named])
             #expect(foreign.json["includesAnonymousDonations"] == .bool(false))
             let routes = foreign.json["storedResponses"].array?.compactMap { $0["route"].string } ?? []
-            #expect(routes.count { $0 == "POST /v1/donations" } == 1 && !routes.contains("POST /v1/recurring-gifts"))
+            #expect(routes.count { $0 == "POST /v1/donations" } == 1)
+            #expect(!routes.contains("POST /v1/recurring-gifts"))
         }
     }
 

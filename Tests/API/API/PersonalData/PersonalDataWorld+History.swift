@@ -35,7 +35,11 @@ extension PersonalDataWorld {
 
     private func useAccount() async throws {
         let home = #"{"postalAddress": {"street": "1 Quixote Lane", "city": "El Toboso"}}"#
-        try #require(try await client.send(.put, "/v1/users/me/private-profile", as: zelda, body: home).status == 200)
+        try await requireComparison(
+            client.send(.put, "/v1/users/me/private-profile", as: zelda, body: home).status,
+            ==,
+            200
+        )
         let channels = #"["inbox", "email", "sms", "push"]"#
         let settings = #"{"phone": "\#(Self.phone)", "topics": {"receipts": \#(channels), "account": \#(channels)}}"#
         try await patch("/v1/users/me/notification-settings", settings, as: zelda)

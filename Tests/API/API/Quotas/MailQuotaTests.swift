@@ -69,7 +69,7 @@ extension DonorWorld {
             try await world.confirm(vera, "vera")
             try await world.giveTickets(to: vera.id)
             if isBlocked {
-                expect(try await world.client.send(.post, "/v1/users/\(world.tess.id)/block").status < 300)
+                try await expectComparison(world.client.send(.post, "/v1/users/\(world.tess.id)/block").status, <, 300)
             }
             try await world.runJobs(after: .seconds(86_401))
             #expect(world.mails("tickets").count == (isBlocked ? 20 : 30))
@@ -95,7 +95,8 @@ extension DonorWorld {
                 }
             }
             try await world.runJobs()
-            #expect(world.mails("offline-gift-receipt").count == 20 && refusals.count == 10)
+            #expect(world.mails("offline-gift-receipt").count == 20)
+            #expect(refusals.count == 10)
             #expect(refusals.allSatisfy { $0.code == "daily-limit-reached" && $0.text.contains("confirm your e-mail") })
             try await expectEqual(world.quotas()["usedMails"].int, 20)
         }
@@ -145,7 +146,11 @@ extension DonorWorld {
         try await DonorWorld.run { world in
             let vera = try await world.client.user("vera")
             let path = world.root + "/members/\(vera.id)"
-            expect(try await world.client.send(.put, path, as: world.tess, body: #"{"role": "owner"}"#).status < 300)
+            try await expectComparison(
+                world.client.send(.put, path, as: world.tess, body: #"{"role": "owner"}"#).status,
+                <,
+                300
+            )
             try await world.runJobs()
             #expect(world.mails("owner-added").count == 2)
             try await expectEqual(world.quotas()["usedMails"].int, 1)
@@ -173,15 +178,21 @@ extension DonorWorld {
             try await world.runJobs()
             #expect(world.outside.mails.count { $0.recipient.hasPrefix("g") } == 1_000)
 
-            expect(try await world.client.send(.post, world.root + "/approve").status < 300)
+            try await expectComparison(world.client.send(.post, world.root + "/approve").status, <, 300)
             let rows = (0..<30).map { "D\($0),d\($0)@example.net,5,2024-05-01\n" }
             try await world.finish(world.upload(("name,email,amount,date\n" + rows.joined()).utf8))
-            expect(try await world.post(world.root + "/statement-mailings", #"{"year": 2024}"#).status < 300)
+            try await expectComparison(
+                world.post(world.root + "/statement-mailings", #"{"year": 2024}"#).status,
+                <,
+                300
+            )
             for _ in 0..<5 { try await world.runJobs(after: .seconds(2)) }
             #expect(world.outside.mails.count { $0.recipient.hasPrefix("d") } == 30)
             let usage = try await world.quotas()
-            #expect(usage["tier"].string == "approved" && usage["mailsPerDay"].int == 20_000)
-            #expect(usage["usedMails"].int == 1_030 && usage["delayedMails"].int == 0)
+            #expect(usage["tier"].string == "approved")
+            #expect(usage["mailsPerDay"].int == 20_000)
+            #expect(usage["usedMails"].int == 1_030)
+            #expect(usage["delayedMails"].int == 0)
         }
     }
 }

@@ -44,7 +44,8 @@ extension DonorWorld {
                 try await world.client.setPicture(SamplePicture.png, of: world.event, as: world.tess),
             ]
             for refusal in refusals {
-                #expect(refusal.code == "storage-quota-exceeded" && refusal.text.contains("confirm your e-mail"))
+                #expect(refusal.code == "storage-quota-exceeded")
+                #expect(refusal.text.contains("confirm your e-mail"))
             }
             try await expectEqual(world.usedBytes(), 2 << 20)
             try await expectEqual(
@@ -52,7 +53,7 @@ extension DonorWorld {
                 200
             )
             try await expectEqual(world.attach(bytes: 1 << 19).status, 201)
-            expect(try await world.client.send(.post, world.root + "/approve").status < 300)
+            try await expectComparison(world.client.send(.post, world.root + "/approve").status, <, 300)
             try await expectEqual(world.attach(bytes: 1).status, 201)
         }
     }
@@ -69,7 +70,7 @@ extension DonorWorld {
             try await world.finish(booked, "undo")
             try await expectEqual(world.usedBytes(), 0)
             _ = try await world.client.setPicture(SamplePicture.png, of: world.event, as: world.tess)
-            expect(try await world.usedBytes() > 0)
+            try await expectComparison(world.usedBytes(), >, 0)
             _ = try await world.client.send(.delete, "/v1/events/\(world.event)/picture", as: world.tess)
             try await expectEqual(world.usedBytes(), 0)
         }

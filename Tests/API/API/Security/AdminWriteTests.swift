@@ -105,7 +105,7 @@ import Testing
             let (old, put) = (try await scene.oldAdmin().user, "PUT /namespaces/shop/kv/price 5")
             try await expectEqual(scene.send(put, as: old).code, "recent-login-needed")
             for (caller, entries) in [(nil, 0), (try await scene.signIn(old).user, 1)] as [(TestUser?, Int)] {
-                expect(try await scene.send(put, as: caller).status < 300)
+                try await expectComparison(scene.send(put, as: caller).status, <, 300)
                 await scene.site.server.users.securityLog.flush()
                 try await expectEqual(scene.adminWrites().count { $0.contains("/shop/kv/") }, entries)
             }

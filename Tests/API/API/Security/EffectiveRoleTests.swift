@@ -45,7 +45,8 @@ import Testing
             let paths = ["/dispatch/requests", "/meetings", "/users/me/export"]
             for path in paths {
                 let response = try await scene.send("GET \(path)", as: team.mia)
-                #expect(response.status == 200 && !response.text.contains("Zebra"), "\(path)")
+                #expect(response.status == 200, "\(path)")
+                #expect(!response.text.contains("Zebra"), "\(path)")
             }
             try await scene.enroll(team.mia)
             for path in paths {

@@ -16,7 +16,8 @@ import Testing
 
             let text = "Dear friends,\n\n100% of <Wells> & more"
             var page = try await browser.send(letter, ["subject": "Thanks", "text": text])
-            #expect(page.status == 401 && page.text.contains("Your session has ended"))
+            #expect(page.status == 401)
+            #expect(page.text.contains("Your session has ended"))
             for password in ["wrong", olga.password] {
                 page = try await browser.send(page.form("/sign-in"), ["username": "olga", "password": password])
             }
@@ -25,9 +26,12 @@ import Testing
             }
             #expect(page.html.contains(#"class="account" href="/me""#))
             let repeated = try page.form(path)
-            #expect(repeated.fields["text"] == text && repeated.fields["attempt"] == letter.fields["attempt"])
+            #expect(repeated.fields["text"] == text)
+            #expect(repeated.fields["attempt"] == letter.fields["attempt"])
             let sent = try await browser.send(repeated)
-            #expect(sent.status != 403 && sent.address.hasPrefix(path) && sent.html.contains("Thanks"))
+            #expect(sent.status != 403)
+            #expect(sent.address.hasPrefix(path))
+            #expect(sent.html.contains("Thanks"))
         }
     }
 

@@ -66,7 +66,8 @@ import Testing
             try await expectEqual(browser.send(page.form()).status, 422)
             for _ in 0..<2 {
                 let result = try await browser.send(page.form(), ["key-\(keys[0])": "on"])
-                #expect(result.status == 200 && result.text.contains("are revoked"))
+                #expect(result.status == 200)
+                #expect(result.text.contains("are revoked"))
             }
             try await expectEqual(Self.listed(scene, of: ada.user), [keys[1]])
         }

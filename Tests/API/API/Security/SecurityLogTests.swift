@@ -67,7 +67,8 @@ import Testing
             #expect(all.count == SecurityMonitor.maxAccountsPerAction + 2)
             #expect(all.compactMap { $0["count"].int }.reduce(0, +) == 1_020)
             let own = try await Self.log("list=refusals&userId=\(ada.id)", client)
-            #expect(own.map { $0["count"].int } == [5] && own.first?["username"].string == "ada")
+            #expect(own.map { $0["count"].int } == [5])
+            #expect(own.first?["username"].string == "ada")
             let browser = Browser(client.client)
             _ = try await browser.send(browser.open("/sign-in").form(), ["username": "admin", "password": "secret"])
             expect(
@@ -95,10 +96,8 @@ import Testing
                 server.backend.advance(by: .seconds(86_400 * days))
                 try await SecurityLog(server.platform.services).removeExpired()
                 let left = try await Self.log("", client) + Self.log("list=refusals", client)
-                #expect(
-                    left.count == count
-                        && left.allSatisfy { $0["client"].string == nil && $0["username"].string == nil }
-                )
+                #expect(left.count == count)
+                #expect(left.allSatisfy { $0["client"].string == nil && $0["username"].string == nil })
             }
             expect(try await Verification(server.platform.services.database).run().breaches.isEmpty)
         }

@@ -93,10 +93,8 @@ import Testing
                 let before = try await Self.entries(scene).count
                 if usesPages {
                     let refused = try await Self.visit(parts[2], in: stale.browser)
-                    #expect(
-                        refused.status == 403 && refused.html.contains("/sign-in/confirm"),
-                        "\(action): \(refused.text)"
-                    )
+                    #expect(refused.status == 403, "\(action): \(refused.text)")
+                    #expect(refused.html.contains("/sign-in/confirm"), "\(action): \(refused.text)")
                     #expect(!refused.html.contains("password%20of") && !refused.html.contains("password of"))
                 } else {
                     try await expectEqual(scene.send(parts[1], as: stale.user).code, "recent-login-needed", "\(action)")
@@ -108,8 +106,10 @@ import Testing
                     ? try await Self.visit(parts[2], in: fresh.browser).status
                     : try await scene.send(parts[1], as: fresh.user).status
                 let log = try await Self.entries(scene)
-                #expect(status < 300 && log.count == before + 1, "\(action)")
-                #expect(log.first?["action"].string == action && log.first?["userId"].string == fresh.user.id)
+                #expect(status < 300, "\(action)")
+                #expect(log.count == before + 1, "\(action)")
+                #expect(log.first?["action"].string == action)
+                #expect(log.first?["userId"].string == fresh.user.id)
             }
             // Two API keys, the end of the requirement, the bank details and the event.
             let mails = try await scene.site.mails(to: "olga@example.org", "organization-security-change")

@@ -51,9 +51,11 @@ import Testing
             let path = home + "/receipt-settings"
             let browser = try await scene.signIn(olga).browser
             let page = try await browser.send(browser.open(path).form(), ["signatory": "Bea", "bankDetails": "Theirs"])
-            #expect(page.status == 403 && page.text.contains("saved, except for the bank details"))
+            #expect(page.status == 403)
+            #expect(page.text.contains("saved, except for the bank details"))
             let saved = try await scene.send("GET \(path)", as: olga).json
-            #expect(saved["signatory"].string == "Bea" && saved["bankDetails"].string == nil)
+            #expect(saved["signatory"].string == "Bea")
+            #expect(saved["bankDetails"].string == nil)
 
             let change = #"PUT \#(path) {"bankDetails": "Ours 1"}"#
             try await scene.enroll(olga)
@@ -64,7 +66,8 @@ import Testing
             scene.wait(minutes: 15)
             try await scene.must(#"PUT \#(path) {"bankDetails": "Ours\n1", "signatory": "Cem"}"#, as: established)
             let mails = try await scene.site.mails(to: "olga@example.org", "organization-security-change")
-            #expect(mails.count == 1 && mails[0].text.contains("The bank details on invoices were changed"))
+            try #require(mails.count == 1)
+            #expect(mails[0].text.contains("The bank details on invoices were changed"))
         }
     }
 
@@ -77,7 +80,8 @@ import Testing
             expect(try await scene.site.mails(to: "berta@example.org", "site-security-change").isEmpty)
             try await scene.must("POST /users/\(berta.id)/unblock")
             let mails = try await scene.site.mails(to: "berta@example.org", "site-security-change")
-            #expect(mails.count == 1 && mails[0].text.contains("An admin was unblocked"))
+            try #require(mails.count == 1)
+            #expect(mails[0].text.contains("An admin was unblocked"))
         }
     }
 
@@ -96,7 +100,8 @@ import Testing
                 try await expectEqual(scene.send("POST /users/\(olga.id)/\(step)", as: old).code, "recent-login-needed")
                 try await scene.must("POST /users/\(olga.id)/\(step)", as: recent)
                 let log = try await scene.log()
-                #expect(log.count == before + 1 && log.first?["action"].string == "user-\(step)ed")
+                #expect(log.count == before + 1)
+                #expect(log.first?["action"].string == "user-\(step)ed")
             }
         }
     }
@@ -112,7 +117,8 @@ import Testing
             try await scene.promote(second, by: ada)
             second = try await scene.signIn(second).user
             let mails = try await scene.site.mails(to: "berta@example.org", "site-security-change")
-            #expect(mails.count == 1 && mails[0].text.contains("The site has a new admin (Name of second)"))
+            try #require(mails.count == 1)
+            #expect(mails[0].text.contains("The site has a new admin (Name of second)"))
 
             var approvals: [(request: String, approver: TestUser)] = []
             for (requester, approver) in [(ada, second), (second, ada)] {
@@ -192,7 +198,8 @@ import Testing
                 expect(try await manager.open(page).html.contains("requires a second factor"), "\(page)")
             }
             let home = try await door.open(path)
-            #expect(home.status == 200 && !home.html.contains("second factor"))
+            #expect(home.status == 200)
+            #expect(!home.html.contains("second factor"))
             try await scene.enroll(mia)
             try await scene.must("GET \(path)/donors", as: mia)
         }

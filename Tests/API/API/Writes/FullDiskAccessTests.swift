@@ -66,7 +66,8 @@ import Testing
             try await scene.site.advance(seconds: 2 * 86_400)
             scene.site.server.backend.fillDiskToReserve()
             let page = try await browser.open("/me/password")
-            #expect(page.status == 200 && page.address == "/me/password")
+            #expect(page.status == 200)
+            #expect(page.address == "/me/password")
         }
     }
 }

@@ -32,7 +32,8 @@ import Testing
                 Self.sign().uppercased().replacing("T=", with: "t=").replacing("V1=", with: "v1="),
             ] {
                 let answer = try await client.send(.post, "/v1/inbound", Self.headers(signature), body: Self.mail)
-                #expect(answer.status == 200 && answer.text == #"{"result":"ignored"}"#, "\(signature)")
+                #expect(answer.status == 200, "\(signature)")
+                #expect(answer.text == #"{"result":"ignored"}"#, "\(signature)")
             }
         }
     }
@@ -48,7 +49,8 @@ import Testing
                 Self.sign().replacing("t=", with: "t=-"),
             ] {
                 let answer = try await client.send(.post, "/v1/inbound", Self.headers(signature), body: Self.mail)
-                #expect(answer.status == 400 && answer.code == "bad-signature", "\(signature ?? "none")")
+                #expect(answer.status == 400, "\(signature ?? "none")")
+                #expect(answer.code == "bad-signature", "\(signature ?? "none")")
             }
             let json = Self.headers(Self.sign(), type: "application/json")
             try await expectEqual(client.send(.post, "/v1/inbound", json, body: Self.mail).status, 415)

@@ -60,7 +60,8 @@ import Testing
             #expect(made.json["secret"].string?.hasPrefix("whsec_") == true)
             let id = made.json["id"].string ?? ""
             let seen = try await client.send(.get, "/v1/webhooks/\(id)", as: user)
-            #expect(seen.status == 200 && !seen.text.contains("secret"))
+            #expect(seen.status == 200)
+            #expect(!seen.text.contains("secret"))
             for (url, code) in [("https://10.0.0.1/", "private-address"), ("ftp://example.org", "invalid-url")] {
                 let refused = try await client.send(.post, path, as: user, body: #"{"url": "\#(url)"}"#)
                 #expect(refused.status == 422)
@@ -87,7 +88,8 @@ import Testing
             let token = String(repeating: "A", count: 43)
             let body = #"{"token": "\#(token)", "password": "a new password"}"#
             let over = try await client.send(.post, "/v1/password-resets/complete", [.authorization: ""], body: body)
-            #expect(over.status == 410 && over.code == "reset-expired")
+            #expect(over.status == 410)
+            #expect(over.code == "reset-expired")
         }
     }
 

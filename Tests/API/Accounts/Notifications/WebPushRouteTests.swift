@@ -49,7 +49,8 @@ import Testing
             ]
             for (body, pointer) in cases {
                 let answer = try await client.send(.post, SamplePush.path, as: ada, body: body)
-                #expect(answer.status == 422 && answer.json["errors"].array?.map { $0["pointer"].string } == [pointer])
+                #expect(answer.status == 422)
+                #expect(answer.json["errors"].array?.map { $0["pointer"].string } == [pointer])
             }
             #expect(server.backend.contents == before)
         }
@@ -65,7 +66,9 @@ import Testing
             let on = try await browser.send(browser.open("/me/settings").form("/me/push"), fields)
             #expect(on.text.contains("On in this browser"))
             let ticks = try on.form().fields
-            #expect(ticks["orders-push"] == "on" && ticks["account-push"] == "on" && ticks["orders-sms"] == nil)
+            #expect(ticks["orders-push"] == "on")
+            #expect(ticks["account-push"] == "on")
+            #expect(ticks["orders-sms"] == nil)
             let action = try #require(on.html.firstMatch(of: #/action="(/me/push/[0-9]+)"/#)?.1)
             expect(try await !browser.send(on.form(String(action))).text.contains("On in this browser"))
 

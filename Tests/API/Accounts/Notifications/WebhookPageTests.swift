@@ -12,14 +12,18 @@ import Testing
             let (browser, home) = (try await world.browser(world.owner), "/organizations/\(world.organization)")
             expect(try await browser.open(home + "/notifications").html.contains(home + "/webhooks"))
             var form = try await browser.open(home + "/webhooks").form()
-            #expect(form.fields["event.updated"] == "on" && form.fields["payout.paid"] == nil)
+            #expect(form.fields["event.updated"] == "on")
+            #expect(form.fields["payout.paid"] == nil)
             form.fields = form.fields.filter { $0.value != "on" }
             let wrong = try await browser.send(form, ["url": "example", "payout.paid": "on"])
-            #expect(wrong.status == 422 && wrong.html.contains("url-error"))
+            #expect(wrong.status == 422)
+            #expect(wrong.html.contains("url-error"))
             let added = try await browser.send(wrong.form(), ["url": Self.url])
-            #expect(added.text.contains("whsec_") && added.headers[.cacheControl] == "no-store")
+            #expect(added.text.contains("whsec_"))
+            #expect(added.headers[.cacheControl] == "no-store")
             let reloaded = try await browser.send(wrong.form(), ["url": Self.url])
-            #expect(reloaded.status == 409 && !reloaded.html.contains("whsec_"))
+            #expect(reloaded.status == 409)
+            #expect(!reloaded.html.contains("whsec_"))
             let stored = try await world.get(world.uri + "/webhooks").json["items"].array ?? []
             #expect(stored.map { $0["events"].array?.compactMap(\.string) } == [["payout.paid"]])
         }
@@ -48,7 +52,8 @@ import Testing
             #expect(ticked == "on")
             form = try await browser.send(form, ["url": Self.url + "2"]).form()
             let changed = try await world.get(uri).json
-            #expect(changed["url"].string == Self.url + "2" && changed["events"].array == nil)
+            #expect(changed["url"].string == Self.url + "2")
+            #expect(changed["events"].array == nil)
             expect(try await browser.send(form, ["step": "secret"]).text.contains("whsec_"))
             try await expectEqual(browser.send(form, ["step": "secret"]).status, 412)
             expect(try await press("disable").contains("Webhook Disabled"))

@@ -64,7 +64,8 @@ import Testing
             }
             for choice in [["dateOrder": "month-day-year"], ["certifiedElsewhere": "yes"], ["giftList": "on"]] {
                 let late = try await table.browser.send(form, choice)
-                #expect(late.status == 409 && late.text.contains("already read with other choices"), "\(late.text)")
+                #expect(late.status == 409, "\(late.text)")
+                #expect(late.text.contains("already read with other choices"), "\(late.text)")
             }
         }
     }

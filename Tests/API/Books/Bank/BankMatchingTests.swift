@@ -48,7 +48,8 @@ import Testing
                 "2031-03-02,Ada Alder,,40.00,,40.00", "2031-03-06,Tom Shaw,,250.00,,290.00",
             ])
             try await table.confirm()
-            #expect(table.rows.count == 1 && table.unexplained.count == 1)
+            #expect(table.rows.count == 1)
+            #expect(table.unexplained.count == 1)
             try await table.decideFirst(as: "Recorded")
             table.page.text.expect(has: "correct it first")
             try await scene.create(scene.uri + "/offline-payments/\(wrong)/correct", #"{"amount": 25000}"#)
@@ -84,7 +85,8 @@ import Testing
             #expect(table.rows.map(\.decision) == ["", ""])
             for row in table.rows { try table.choose("Recorded", for: row) }
             try await table.confirm()
-            #expect(table.page.status == 422 && table.rows.count == 1)
+            #expect(table.page.status == 422)
+            #expect(table.rows.count == 1)
         }
     }
 

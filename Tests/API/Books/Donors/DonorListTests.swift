@@ -24,7 +24,8 @@ import Testing
                 try await expectEqual(world.items("/gifts?\(query)").map { $0["amount"].int }, [300, 1_000])
             }
             let donors = try await world.items("/donors")
-            #expect(donors.count == 1 && donors.first?["gifts"].int == 2)
+            #expect(donors.count == 1)
+            #expect(donors.first?["gifts"].int == 2)
             #expect(donors.first?["given"].array?.first?["amount"].int == 900)
             for path in [
                 "/gifts?q=berta", "/donors?q=berta", "/gifts?prefix=true&q=berta", "/donors?prefix=true&q=berta",
@@ -106,7 +107,8 @@ import Testing
                 )
             )
             let sample = try await world.upload(export.bytes, to: world.cause()).json["samples"].array?.first
-            #expect(sample?["name"].string == #"=1+1, "Zoë""# && sample?["amount"].int == 125_050)
+            #expect(sample?["name"].string == #"=1+1, "Zoë""#)
+            #expect(sample?["amount"].int == 125_050)
         }
     }
 

@@ -99,7 +99,8 @@ import Testing
                 as: world.tess,
                 body: body
             ).json
-            #expect(profile["records"].array?.count == 2 && profile["consentAt"].string != nil)
+            #expect(profile["records"].array?.count == 2)
+            #expect(profile["consentAt"].string != nil)
             try await expectEqual(world.sums(), ["Margaret 120"])
         }
     }
@@ -185,7 +186,8 @@ import Testing
             }
             try await expectEqual(world.sums(), ["Amy Roth 590", "Bo 8"])
             let after = try await world.get(world.root + "/contacts/\(contact)")
-            #expect(after.json == before.json && after.headers[.eTag] == before.headers[.eTag])
+            #expect(after.json == before.json)
+            #expect(after.headers[.eTag] == before.headers[.eTag])
             _ = try await world.client.send(.delete, world.root + "/contacts/\(contact)", as: world.tess)
             try await expectEqual(world.get(world.root + "/contacts/\(contact)").status, 404)
             try await expectEqual(world.sums("?prefix=true&q=roth"), ["Amy Roth 90"])
@@ -277,8 +279,10 @@ extension DonorWorld {
 
     fileprivate func edit(_ user: TestUser, _ body: String) async throws {
         let version = try await client.send(.get, "/v1/users/me", as: user).headers[.eTag]
-        try #require(
-            try await client.send(.patch, "/v1/users/me", as: user, ifMatch: version, body: body).status == 200
+        try await requireComparison(
+            client.send(.patch, "/v1/users/me", as: user, ifMatch: version, body: body).status,
+            ==,
+            200
         )
     }
 

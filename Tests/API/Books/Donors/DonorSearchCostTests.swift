@@ -90,10 +90,12 @@ import Testing
             ]
             for (query, numbers) in searches {
                 let search = try await cost(query, finds: numbers)
-                #expect(search.reads <= 2 * list.reads && search.rows <= 2 * list.rows, "\(query): \(search), \(list)")
+                #expect(search.reads <= 2 * list.reads, "\(query): \(search), \(list)")
+                #expect(search.rows <= 2 * list.rows, "\(query): \(search), \(list)")
             }
             let common = try await cost("smith+john", finds: [100], continues: true)
-            #expect(common.reads <= 2 * list.reads && common.rows <= 2 * list.rows, "\(common), \(list)")
+            #expect(common.reads <= 2 * list.reads, "\(common), \(list)")
+            #expect(common.rows <= 2 * list.rows, "\(common), \(list)")
             let further = try #require(common.next)
             _ = try await cost("smith+john&cursor=" + further, finds: [101])
         }

@@ -35,7 +35,8 @@ import Testing
             for json in [preview.json, try await world.finish(preview)] {
                 #expect(json["errors"].array?.map { $0["line"].int } == [3, 4, 5])
                 #expect(json["errors"].array?.map { $0["column"].string } == ["status", "amount", "status"])
-                #expect(json["errorCount"].int == 3 && json["leftOut"].int == 1)
+                #expect(json["errorCount"].int == 3)
+                #expect(json["leftOut"].int == 1)
             }
             try await expectEqual(world.offline(), 600)
         }
@@ -44,9 +45,9 @@ import Testing
     @Test func aFileIsBookedOnceHoweverOftenItComes() async throws {
         try await DonorWorld.run { world in
             let preview = try await world.upload(Self.file.utf8, key: "k")
-            #expect(
-                preview.status == 201 && preview.json["rows"].int == 3 && preview.json["sum"]["amount"].int == 2_500
-            )
+            #expect(preview.status == 201)
+            #expect(preview.json["rows"].int == 3)
+            #expect(preview.json["sum"]["amount"].int == 2_500)
             #expect(preview.json["errors"].array?.map { $0["line"].int } == [4])
             try await expectEqual(world.upload(Self.file.utf8, key: "k").bytes, preview.bytes)
             try await expectEqual(world.upload((Self.file + "\n").utf8, key: "k").code, "idempotency-key-reused")
@@ -63,9 +64,11 @@ import Testing
 
             let corrected = Self.file.replacing("oops", with: "7").replacing(",", with: ";")
             let progress = try await world.finish(world.upload(corrected.utf8))["progress"]
-            #expect(progress["booked"].int == 1 && progress["skipped"].int == 3)
+            #expect(progress["booked"].int == 1)
+            #expect(progress["skipped"].int == 3)
             try await expectEqual(world.offline(), 3_200)
-            #expect(world.outside.mails.count == mails && world.storedParts == 0)
+            #expect(world.outside.mails.count == mails)
+            #expect(world.storedParts == 0)
         }
     }
 
@@ -87,12 +90,14 @@ import Testing
             let first = try await world.upload(Self.file.utf8)
             try await world.finish(first)
             let second = try await world.finish(world.upload(extended.utf8))["progress"]
-            #expect(second["booked"].int == 1 && second["skipped"].int == 3)
+            #expect(second["booked"].int == 1)
+            #expect(second["skipped"].int == 3)
             try await world.finish(first, "undo")
             try await expectEqual(world.offline(), 2_700)
 
             let third = try await world.finish(world.upload(extended.utf8))["progress"]
-            #expect(third["booked"].int == 0 && third["skipped"].int == 4)
+            #expect(third["booked"].int == 0)
+            #expect(third["skipped"].int == 4)
             try await expectEqual(world.offline(), 2_700)
         }
     }
@@ -119,7 +124,8 @@ import Testing
             try await expectEqual(answer(#"{"dateOrder": "day-month-year", "decimalMark": "comma"}"#), [])
             try await world.finish(preview)
             let gift = try await world.items("/gifts").first
-            #expect(gift?["amount"].int == 125_000 && gift?["date"].string == "2024-04-03")
+            #expect(gift?["amount"].int == 125_000)
+            #expect(gift?["date"].string == "2024-04-03")
         }
     }
 
@@ -156,7 +162,8 @@ import Testing
             }
             world.server.backend.settle()
             let done = try await world.get(path).json
-            #expect(done["status"].string == "done" && done["progress"]["booked"].int == 700)
+            #expect(done["status"].string == "done")
+            #expect(done["progress"]["booked"].int == 700)
             try await expectEqual(world.offline(), 700 * 4 * 100)
             try await expectEqual(world.items("/donors").count, 90)
         }

@@ -29,7 +29,9 @@ import Testing
                 try await scene.asOrganizer(scene.organizationPath + "/gifts").json["items"].array?.first
             )
             let amount = Int(payment.money.amount)
-            #expect(amount > 5_000 && gift["coveredFee"].int == amount - 5_000 && gift["fee"].int ?? 0 > 0, "\(gift)")
+            #expect(amount > 5_000, "\(gift)")
+            #expect(gift["coveredFee"].int == amount - 5_000, "\(gift)")
+            #expect(gift["fee"].int ?? 0 > 0, "\(gift)")
             #expect(gift["returns"].array?.map { $0["date"].string } == ["\(scene.currentDay)"])
             #expect((gift["receiptNumber"].string == nil) == isAnonymous)
 

@@ -139,7 +139,8 @@ import Testing
                 try await expectEqual(scene.send(.delete, path + id, scene.organizer.accessToken).status, status)
             }
             let rest = try await scene.send(.get, "/v1/recurring-gifts/\(series)", visit).json
-            #expect(rest["status"].string == "active" && rest["allocations"].array?.map { $0["amount"].int } == [700])
+            #expect(rest["status"].string == "active")
+            #expect(rest["allocations"].array?.map { $0["amount"].int } == [700])
             try await expectEqual(scene.donors().map { $0["recurring"].string }, ["ended"])
             try await expectEqual(scene.mails().count { $0.contains("recurring-gift-ended") }, 1)
         }

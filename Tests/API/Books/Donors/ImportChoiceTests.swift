@@ -70,7 +70,8 @@ import Testing
 
             let next = try #require(page.html.firstMatch(of: #/name="next" value="([^"]*)"/#))
             var rows = try form("confirm", in: await browser.send(page.form(), ["next": String(next.1)]))
-            #expect(rows.fields.removeValue(forKey: "line-60") == "on" && rows.fields["line-51"] == nil)
+            #expect(rows.fields.removeValue(forKey: "line-60") == "on")
+            #expect(rows.fields["line-51"] == nil)
             page = try await browser.send(rows)
             #expect(page.text.contains("You have unticked this row."))
             _ = try await browser.send(form("confirm", in: page))

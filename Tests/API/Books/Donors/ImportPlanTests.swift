@@ -49,7 +49,8 @@ import Testing
                 """
             let preview = try await upload(world, Self.header, rows)
             try await expectEqual(standings(world, preview), ["known", "replacing", "probably-known", "new"])
-            #expect(preview.json["questions"].array == [] && warnings(preview) == ["probablyKnown", "replacing"])
+            #expect(preview.json["questions"].array == [])
+            #expect(warnings(preview) == ["probablyKnown", "replacing"])
 
             var (browser, page) = try await open(preview, world)
             page.text.expect(has: "Probably known as: Cora Cedar · €30 · 1 March 2024")
@@ -91,7 +92,8 @@ import Testing
             let refused = try await world.correctImport(preview, #"{"answers": [{"line": 2, "answer": "replace"}]}"#)
             #expect(refused.status == 422)
             let done = try await world.finish(preview)
-            #expect(done["progress"]["booked"].int == 3 && done["plan"]["warnings"].array?.first?["count"].int == 2)
+            #expect(done["progress"]["booked"].int == 3)
+            #expect(done["plan"]["warnings"].array?.first?["count"].int == 2)
         }
     }
 
@@ -184,7 +186,8 @@ import Testing
             try await expectEqual([world.offline(), world.offline(of: roof)], [16_000, 20_000])
 
             let second = try await world.upload(file, to: roof)
-            #expect(second.json["plan"]["known"].int == 4 && second.json["plan"]["probablyKnown"].int == 4)
+            #expect(second.json["plan"]["known"].int == 4)
+            #expect(second.json["plan"]["probablyKnown"].int == 4)
             try await world.finish(first, "undo")
             try await expectEqual(world.items("/gifts"), [])
         }
@@ -215,7 +218,8 @@ import Testing
                 "Ada,50,2024-01-01,",
                 "Ada,-50,2024-02-01,Travel expenses"
             )
-            #expect(warnings(preview) == ["refund"] && preview.json["rows"].int == 0)
+            #expect(warnings(preview) == ["refund"])
+            #expect(preview.json["rows"].int == 0)
             try await world.finish(world.correctImport(preview, #"{"otherAnswers": {"refund": "skip"}}"#))
             try await expectEqual(world.offline(), 5_000)
         }
@@ -286,9 +290,11 @@ import Testing
             try await world.finish(world.answerImport(preview, ticking: [""]))
             let id = try #require(try await world.items("/gifts").first?["id"].string)
             let gift = try await world.get(world.root + "/offline-gifts/\(id)").json
-            #expect(gift["valueReceived"].int == 15_000 && gift["benefit"].string == "A table")
+            #expect(gift["valueReceived"].int == 15_000)
+            #expect(gift["benefit"].string == "A table")
             let donor = try await world.get(world.root + "/contacts/\(gift["contactId"].string ?? "")").json
-            #expect(donor["language"].string == "de" && donor["company"] == .bool(true))
+            #expect(donor["language"].string == "de")
+            #expect(donor["company"] == .bool(true))
         }
     }
 

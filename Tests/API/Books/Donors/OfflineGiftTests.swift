@@ -20,10 +20,9 @@ import Testing
             let second = try await world.record(700, #", "donor": {"name": "ada muller", "email": "ADA@example.org"}"#)
             #expect(second.json["contactId"] == first.json["contactId"])
             let totals = try await world.get("/v1/events/\(world.event)/totals").json
-            #expect(
-                totals["offline"]["amount"].int == 5_700 && totals["raised"]["amount"].int == 0
-                    && totals["count"].int == 0
-            )
+            #expect(totals["offline"]["amount"].int == 5_700)
+            #expect(totals["raised"]["amount"].int == 0)
+            #expect(totals["count"].int == 0)
             let payout = #"{"from": "gifts", "amount": 1, "bankAccount": "A"}"#
             try await expectEqual(
                 world.post("/v1/events/\(world.event)/payouts", payout, key: "p").code,

@@ -12,7 +12,7 @@ import Testing
     private static let thanks = #"{"audience": "donors", "subject": "Thanks", "text": "We built <b>{sender}</b>."}"#
 
     private static func approve(_ world: DonorWorld) async throws {
-        expect(try await world.client.send(.post, world.root + "/approve").status < 300)
+        try await expectComparison(world.client.send(.post, world.root + "/approve").status, <, 300)
     }
 
     private static func contact(_ name: String, agrees: Bool = true) -> String {

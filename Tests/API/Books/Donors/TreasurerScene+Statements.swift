@@ -44,11 +44,10 @@ extension TreasurerScene {
     /// Confirms an import that must ask nothing and change nothing.
     func expectNoEffect(of upload: String, sourceLocation: SourceLocation = #_sourceLocation) async throws {
         let (preview, before) = try await (json(.get, upload), everything(Self.march))
-        #expect(
-            preview["questions"].array == [] && preview["plan"]["warnings"].array == [],
-            sourceLocation: sourceLocation
-        )
-        #expect(preview["plan"]["bookable"].int == 0 && preview["errorCount"].int == 0, sourceLocation: sourceLocation)
+        #expect(preview["questions"].array == [], sourceLocation: sourceLocation)
+        #expect(preview["plan"]["warnings"].array == [], sourceLocation: sourceLocation)
+        #expect(preview["plan"]["bookable"].int == 0, sourceLocation: sourceLocation)
+        #expect(preview["errorCount"].int == 0, sourceLocation: sourceLocation)
         try await create(upload + "/confirm")
         let after = try await everything(Self.march)
         #expect(after == before, sourceLocation: sourceLocation)

@@ -92,7 +92,8 @@ import Testing
         try await DonorWorld.run { world in
             let book = Self.plain.with { $0.sheets.append((#"name="More""#, Self.header + Self.gift(name: "Bo"))) }
             let refused = try await world.upload(book.bytes)
-            #expect(refused.status == 422 && refused.text.contains("“Gifts”, “More”"))
+            #expect(refused.status == 422)
+            #expect(refused.text.contains("“Gifts”, “More”"))
             let chosen = try await world.upload(book.bytes, to: world.event + "&sheet=more")
             try await expectEqual(rows(chosen, world), ["Bo 2024-12-31 01234 125010"])
         }
@@ -109,7 +110,8 @@ import Testing
 
         try await DonorWorld.run { world in
             let refused = try await world.upload(Self.plain.with { $0.declaredSize = 201 << 20 }.bytes)
-            #expect(refused.status == 422 && refused.text.contains("must unpack to at most 200 MiB"))
+            #expect(refused.status == 422)
+            #expect(refused.text.contains("must unpack to at most 200 MiB"))
             #expect(world.storedParts == 0)
         }
     }

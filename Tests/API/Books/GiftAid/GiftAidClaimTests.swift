@@ -26,7 +26,8 @@ import Testing
             for (doubt, details) in doubts {
                 try await expectEqual(world.put("/gift-aid/declarations/\(id)/details", details).status, 200)
                 let next = try await world.get(scene.uri + "/next-claim").json
-                #expect(next["gifts"].array == [] && next["held"].array?.map { $0["doubt"].string } == [doubt])
+                #expect(next["gifts"].array == [])
+                #expect(next["held"].array?.map { $0["doubt"].string } == [doubt])
             }
             let (browser, root) = (
                 try await world.browser(world.owner), "/organizations/\(world.organization)/gift-aid"
@@ -43,7 +44,8 @@ import Testing
             for (more, isDeclared) in [("", false), (scene.declaring("gift"), true)] {
                 let gift = try await scene.give(900, as: berta, more)
                 let text = try await world.get("/v1/donations/\(gift)/receipt", as: berta).pdfText
-                #expect(text.contains("Gift Aid") == isDeclared && text.contains("2 Hill, Bath, BA1 1AA") == isDeclared)
+                #expect(text.contains("Gift Aid") == isDeclared)
+                #expect(text.contains("2 Hill, Bath, BA1 1AA") == isDeclared)
             }
             try await scene.declare(scene.cheque(700).donor)
             let number = try await world.get(world.uri + "/gifts/\(scene.cheque(800).gift)/receipt").json["number"]
@@ -67,7 +69,8 @@ import Testing
                 ]
             )
             let totals = try await world.get(scene.uri + "/claims/1").json["claim"]
-            #expect(totals["tax"].int == 5_250 && totals["earliestDate"].string == "2026-03-01")
+            #expect(totals["tax"].int == 5_250)
+            #expect(totals["earliestDate"].string == "2026-03-01")
             try await expectEqual(world.post(scene.uri + "/claims", "{}").code, "nothing-to-claim")
             try await scene.cheque(300, on: "2025-01-01")
             try await expectEqual(scene.claim(), ["Grace 300"])

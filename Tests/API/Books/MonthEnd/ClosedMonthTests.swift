@@ -84,7 +84,8 @@ import Testing
                 ("2031-03", "/early"), ("2031-04", "/month"), ("1969-12", "/month"), ("2031-13", "/month"),
             ] {
                 let response = try await scene.post(scene.uri + "/closed-months", #"{"month": "\#(month)"}"#)
-                #expect(response.status == 422 && response.text.contains(field), "\(response.text)")
+                #expect(response.status == 422, "\(response.text)")
+                #expect(response.text.contains(field), "\(response.text)")
             }
             try await scene.give(1_000)
             for month in ["2031-03", "2031-03", "2031-01"] { try await scene.close(month, early: true) }

@@ -36,7 +36,8 @@ import Testing
             #expect(first.items.isEmpty)
             let after = try #require(first.next)
             let second = try await scene.books.undepositedGifts(PageRequest(limit: 10, after: after), examining: 50)
-            #expect(second.items.map { "\($0.id)" } == [old] && second.next == nil)
+            #expect(second.items.map { "\($0.id)" } == [old])
+            #expect(second.next == nil)
         }
     }
 

@@ -28,7 +28,9 @@ import Testing
                 "/v1/organizations/\(scene.owner.id)" + path,
                 as: scene.owner
             )
-            #expect(own.json["net"].int == 2_981 && theirs.json["net"].int == 5_919 && payout.amount == 8_900)
+            #expect(own.json["net"].int == 2_981)
+            #expect(theirs.json["net"].int == 5_919)
+            #expect(payout.amount == 8_900)
             #expect(!own.text.contains("whole"))
             try await expectEqual(scene.rows(TreasurerScene.march, "Amount").last, "29.81", "the ledger divides alike")
             try await expectEqual(
@@ -123,7 +125,8 @@ import Testing
             try await scene.backfill()
             try await scene.reconcile()
             let found = try #require(try await scene.items("/gateway-payouts").first)
-            #expect(found["whole"]["amount"].int == 990 && found["returned"] == .bool(true))
+            #expect(found["whole"]["amount"].int == 990)
+            #expect(found["returned"] == .bool(true))
         }
     }
 

@@ -170,7 +170,8 @@ import Testing
             try await treasurer.ownSite()
             try await treasurer.reconcile()
             let balances = try await scene.balances("from=2031-03-01&to=2031-04-30")
-            #expect(balances["tax"] == -3_700 && balances["unassigned"] == nil)
+            #expect(balances["tax"] == -3_700)
+            #expect(balances["unassigned"] == nil)
         }
     }
 

@@ -23,7 +23,7 @@ import Testing
                 """
             try await scene.create("/v1/organizations/\(scene.dora.id)/offline-gifts", gift, as: scene.dora)
             #expect(isStored())
-            expect(try await scene.client.send(.delete, "/v1/users/\(scene.dora.id)").status < 300)
+            try await expectComparison(scene.client.send(.delete, "/v1/users/\(scene.dora.id)").status, <, 300)
             try await scene.runJobs()
             #expect(!isStored())
         }

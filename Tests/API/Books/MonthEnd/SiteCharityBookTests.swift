@@ -54,7 +54,8 @@ import Testing
             let payout = try scene.runPayoutSchedule()
             for _ in 0..<2 { try await scene.reconcile() }
 
-            #expect(payout.amount == 75_500 && scene.gatewayBalances == ["USD": 4_950])
+            #expect(payout.amount == 75_500)
+            #expect(scene.gatewayBalances == ["USD": 4_950])
             let expected = [
                 "assets:online": "804.50 USD", "equity:opening": "-495.00 USD", "expenses:fees": "3.50 USD",
                 "income:gifts": "-150.00 USD", "income:otherIncome": "-170.00 USD",

@@ -74,7 +74,8 @@ import Testing
                 guard case .commit(let keys) = trip else { return nil }
                 return keys.count { (try? KeyReader($0))?.table == .offlineGiftSums }
             }
-            #expect(written.max() == 5 && written.count { $0 > 0 } <= 5, "\(written)")
+            #expect(written.max() == 5, "\(written)")
+            #expect(written.count { $0 > 0 } <= 5, "\(written)")
             try await expectEqual(scene.offlineDays(), days.sorted().map { "\($0) 1 100" })
             try await scene.expectSumsToMatchLines()
             try await scene.expectBatchesToMatch("from=2024-01-01&to=2031-12-31", lines: 300)
@@ -131,7 +132,7 @@ import Testing
                 #expect(june == ["online 42565 0 0"])
             }
             let entries = trips.flatMap { trip -> [[UInt8]] in if case .scan(_, let keys) = trip { keys } else { [] } }
-            #expect(entries.count { (try? KeyReader($0))?.table == .entries } < 20)
+            expectComparison(entries.count { (try? KeyReader($0))?.table == .entries }, <, 20)
         }
     }
 
@@ -253,7 +254,7 @@ extension TreasurerScene {
             return all
         }
         let (stored, backfill) = (try await figures(), Backfill.offlineSums)
-        try #require(try await services.database.snapshot().state(of: backfill) == .readable)
+        try await requireComparison(services.database.snapshot().state(of: backfill), ==, .readable)
         server.backend.damage(backfill.stateKey.bytes, .bytes(backfill.encodedState(isComplete: false)))
         try await expectEqual(figures(), stored)
         server.backend.damage(backfill.stateKey.bytes, .bytes(backfill.encodedState(isComplete: true)))

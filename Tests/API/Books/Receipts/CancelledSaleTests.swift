@@ -1,6 +1,7 @@
 import Domain
 import DomainHarness
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -16,9 +17,9 @@ import Testing
     func aChequeThatIsDueBackHasNoValidReceipt(country: String, cancelsEvent: Bool) async throws {
         try await PaymentScene.run(in: country) { scene in
             let order = try await scene.order(Self.table, Self.byCheque)
-            #expect(try await scene.deductions() == ["valid 180000"])
+            try await expectEqual(scene.deductions(), ["valid 180000"])
             try await scene.post(cancelsEvent ? scene.event + "/cancel" : order + "/refunds", cancelsEvent ? "" : "{}")
-            #expect(try await scene.deductions() == ["cancelled 180000"])
+            try await expectEqual(scene.deductions(), ["cancelled 180000"])
             let mails = try await scene.world.mails("receipt-cancelled", to: "vera")
             #expect(mails.map(\.attachedFiles.count) == [1])
             try await scene.world.get(order + "/receipt").pdfText.lowercased().expect(has: "cancelled")
@@ -37,7 +38,7 @@ import Testing
             for (index, expected) in [["cancelled 180000"], ["replaced 180000", "valid 0"]].enumerated() {
                 let id = try #require(payments[index]["id"].string)
                 try await scene.post(scene.event + "/offline-sales/\(id)/return", #"{"date": "2026-06-02"}"#)
-                #expect(try await scene.deductions() == expected)
+                try await expectEqual(scene.deductions(), expected)
             }
         }
     }
@@ -48,7 +49,7 @@ import Testing
             try await scene.post(order + "/refunds", "{}")
             let text = try await scene.world.get(order + "/receipt").pdfText.lowercased()
             text.expect(has: "cancelled", "not a tax receipt", lacks: "deductible part")
-            #expect(try await scene.deductions() == [])
+            try await expectEqual(scene.deductions(), [])
         }
     }
 
@@ -67,7 +68,7 @@ import Testing
             try await scene.post(scene.event + "/cancel", "")
             for seconds in [0, 3_600] {
                 try await scene.world.runJobs(after: .seconds(seconds))
-                #expect(try await Set(scene.deductions()) == ["replaced 180000", "valid 0"])
+                try await expectEqual(Set(scene.deductions()), ["replaced 180000", "valid 0"])
             }
         }
     }
@@ -80,15 +81,15 @@ import Testing
             let charge = try #require(scene.sandbox.charges().last)
             let dispute = try #require(scene.sandbox.dispute(charge.id, amount: 100_00))
             try await disputes.heard(ofDispute: dispute)
-            #expect(try await scene.deductions() == ["replaced 180000", "valid 170000"])
+            try await expectEqual(scene.deductions(), ["replaced 180000", "valid 170000"])
             if cancelsEvent {
                 try await scene.post(scene.event + "/cancel", "")
-                #expect(try await scene.deductions().last == "cancelled 170000")
+                try await expectEqual(scene.deductions().last, "cancelled 170000")
             }
             scene.sandbox.lose(dispute: dispute)
             try await disputes.heard(ofDispute: dispute)
             let later = cancelsEvent ? ["replaced 170000", "valid 0"] : ["valid 170000"]
-            #expect(try await scene.deductions() == ["replaced 180000"] + later)
+            try await expectEqual(scene.deductions(), ["replaced 180000"] + later)
         }
     }
 }

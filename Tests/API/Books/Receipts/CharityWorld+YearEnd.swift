@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -17,7 +18,8 @@ extension CharityWorld {
         try #require(started.status == 202, "\(started.text)")
         for _ in 0..<2 { try await runJobs(after: .seconds(2)) }
         let state = try await get(uri + "/year-end?year=2025").json
-        try #require(state["status"].string == "finished" && state["reviewed"].int == state["donors"].int)
+        try #require(state["status"].string == "finished")
+        try #require(state["reviewed"].int == state["donors"].int)
         let counts = YearEnd.Count.allCases.filter { $0 != .reviewed }.map { ($0.name, Int(state[$0.name].int ?? -1)) }
         return Dictionary(uniqueKeysWithValues: counts.filter { $0.1 != 0 })
     }
@@ -32,6 +34,10 @@ extension CharityWorld {
 
     func correct(_ donor: String, _ body: String) async throws {
         try await runJobs()
-        try #require(try await client.send(.patch, uri + "/donors/\(donor)", as: owner, body: body).status == 200)
+        try await requireComparison(
+            client.send(.patch, uri + "/donors/\(donor)", as: owner, body: body).status,
+            ==,
+            200
+        )
     }
 }

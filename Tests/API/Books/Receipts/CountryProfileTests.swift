@@ -253,6 +253,6 @@ import Testing
         (202_100_000, "zwei Millionen einundzwanzigtausend Euro"),
     ])
     func anAmountIsSpelledInGerman(cents: Int, words: String) throws {
-        #expect(GermanNumerals.words(Money(Int64(cents), try #require(Currency("EUR")))) == words)
+        expectEqual(GermanNumerals.words(Money(Int64(cents), try #require(Currency("EUR")))), words)
     }
 }

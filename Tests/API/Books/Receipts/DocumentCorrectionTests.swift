@@ -2,6 +2,7 @@ import Domain
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -27,7 +28,7 @@ import Testing
             for gift in gifts { try await world.create(world.uri + "/offline-gifts/\(gift)/void", "") }
             let mailed = try await world.attachedTexts("receipt-cancelled", to: "grace")
             #expect(mailed.map { $0.contains("Cancelled on") } == [true, true])
-            #expect(try await world.corrections() == ["Otto Post to-post", "Otto Post to-post"])
+            try await expectEqual(world.corrections(), ["Otto Post to-post", "Otto Post to-post"])
 
             let (browser, home) = (try await world.browser(world.owner), "/organizations/\(world.organization)")
             for path in ["/receipts", "/statements"] {
@@ -50,17 +51,17 @@ import Testing
             var printed: [String] = []
             for _ in 1...2 {
                 try await world.refundCheque(gift)
-                #expect(try await world.listedNumbers() == ["R-000002"])
+                try await expectEqual(world.listedNumbers(), ["R-000002"])
                 printed.append(try #require(try await world.get(uri).json["items"][0]["replacement"].string))
             }
             for (number, status) in zip(printed + ["x"], [409, 204, 422]) {
-                #expect(try await world.post(uri + "/R-2/done", #"{"lastPrinted": "\#(number)"}"#).status == status)
+                try await expectEqual(world.post(uri + "/R-2/done", #"{"lastPrinted": "\#(number)"}"#).status, status)
             }
-            #expect(try await world.yearEnd("check") == ["donors": 1])
+            try await expectEqual(world.yearEnd("check"), ["donors": 1])
             try await world.refundCheque(gift)
-            #expect(try await world.listedNumbers() == [printed[1]])
+            try await expectEqual(world.listedNumbers(), [printed[1]])
             try await world.deliverYear()
-            #expect(try await world.listedNumbers() == [])
+            try await expectEqual(world.listedNumbers(), [])
         }
     }
 
@@ -85,7 +86,7 @@ import Testing
             _ = try await world.yearEnd("issue")
             try await world.refundCheque(gift)
             _ = try await world.yearEnd("confirm-post")
-            #expect(try await world.listedNumbers() == ["R-000002"])
+            try await expectEqual(world.listedNumbers(), ["R-000002"])
         }
     }
 
@@ -108,11 +109,12 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             let (gift, grace) = try await world.recordCheque(200, mailed: true)
             try await world.runJobs()
-            #expect(
-                try await world.client.send(.delete, world.uri + "/contacts/\(grace)", as: world.owner).status == 204
+            try await expectEqual(
+                world.client.send(.delete, world.uri + "/contacts/\(grace)", as: world.owner).status,
+                204
             )
             try await world.refundCheque(gift)
-            #expect(try await world.corrections() == ["Grace Hopper to-post"])
+            try await expectEqual(world.corrections(), ["Grace Hopper to-post"])
             #expect(try await world.mails("receipt-cancelled", to: "grace").isEmpty)
         }
     }
@@ -121,7 +123,7 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             let separate = try await Self.recordWhileMerged(world)
             try await separate()
-            #expect(try await world.register() == ["R-000001 replaced 700", "R-000002 valid 700"])
+            try await expectEqual(world.register(), ["R-000001 replaced 700", "R-000002 valid 700"])
             try await world.attachedTexts("receipt-cancelled", to: "grace").joined().expect(has: "Grace", lacks: "Ben")
             try await world.deliverYear()
             try await world.attachedTexts("yearly-statement", to: "ben").joined().expect(
@@ -136,7 +138,7 @@ import Testing
         try await world.choose(country: "US")
         let grace = try await world.create(world.uri + "/contacts", CharityWorld.grace)
         let other = #"{"donorId": "\#(try await world.create(world.uri + "/contacts", ben))"}"#
-        try #require(try await world.post(world.uri + "/donors/\(grace)/merge", other).status < 300)
+        try await requireComparison(world.post(world.uri + "/donors/\(grace)/merge", other).status, <, 300)
         try await world.recordCheque(700, from: ben, mailed: true)
         try await world.runJobs()
         return { try #require(try await world.post(world.uri + "/donors/\(grace)/separate", other).status < 300) }
@@ -148,15 +150,15 @@ import Testing
             let (gift, grace) = try await world.recordCheque(200)
             try await world.deliverYear()
             try await world.refundCheque(gift)
-            #expect(try await world.listedNumbers() == [])
+            try await expectEqual(world.listedNumbers(), [])
             try await world.bounce("receipt-cancelled")
-            #expect(try await world.listedNumbers() == ["R-000001", "R-000002"])
+            try await expectEqual(world.listedNumbers(), ["R-000001", "R-000002"])
             try await world.sendCorrections()
-            #expect(try await world.listedNumbers() == ["R-000001", "R-000002"])
+            try await expectEqual(world.listedNumbers(), ["R-000001", "R-000002"])
             try await world.correct(grace, #"{"email": "hopper@example.org"}"#)
             try await world.sendCorrections()
-            #expect(try await world.listedNumbers() == [])
-            #expect(try await world.attachedTexts("receipt-cancelled", to: "hopper").count == 4)
+            try await expectEqual(world.listedNumbers(), [])
+            try await expectEqual(world.attachedTexts("receipt-cancelled", to: "hopper").count, 4)
         }
     }
 
@@ -179,11 +181,11 @@ import Testing
                 try await scene.post(uri, #"{"amount": \#(amount)00}"#)
                 try #require(try await world.attachedTexts("receipt-cancelled", to: "zelda").last)
                     .expect(has: "Acme Ltd", "\(amount).00", lacks: "Cancelled on")
-                #expect(try await world.corrections() == [])
+                try await expectEqual(world.corrections(), [])
             }
-            #expect(try await world.client.send(.delete, "/v1/users/\(zelda.id)").status < 300)
+            try await expectComparison(world.client.send(.delete, "/v1/users/\(zelda.id)").status, <, 300)
             try await scene.post(uri, #"{"amount": 2000}"#)
-            #expect(try await world.corrections() == ["Acme Ltd to-post"])
+            try await expectEqual(world.corrections(), ["Acme Ltd to-post"])
         }
     }
 
@@ -196,13 +198,13 @@ import Testing
             let documents = try await world.register()
             #expect(documents == ["R-000001 valid 30000", "R-000002 valid 30000"])
             if isFromLevel5 { try await world.upgrade() }
-            #expect(try await world.post(first + "/undo", "").status < 300)
+            try await expectComparison(world.post(first + "/undo", "").status, <, 300)
             try await world.runJobs()
-            #expect(try await world.get(first).json["keptCount"].int == 1)
+            try await expectEqual(world.get(first).json["keptCount"].int, 1)
             _ = try await world.importAndDeliver()
-            #expect(try await world.register() == documents)
-            #expect(try await world.mails("yearly-statement", to: "ben").count == 1)
-            #expect(try await world.corrections() == [])
+            try await expectEqual(world.register(), documents)
+            try await expectEqual(world.mails("yearly-statement", to: "ben").count, 1)
+            try await expectEqual(world.corrections(), [])
         }
     }
 
@@ -226,7 +228,8 @@ import Testing
                 has: "29 December 2025"
             )
             let gift = try await scene.post("/v1" + path, #"{"eventId": "\#(scene.id)"}"#)
-            #expect(gift["postmarkedOn"].string == "2025-12-29" && gift["date"].string == "2026-01-04")
+            #expect(gift["postmarkedOn"].string == "2025-12-29")
+            #expect(gift["date"].string == "2026-01-04")
         }
     }
 
@@ -241,11 +244,11 @@ import Testing
                 try await world.edit(scene.event, #"{"startsAt": "\#(day)T18:00:00Z"}"#)
                 try await world.runJobs(after: .seconds(60))
             }
-            #expect(try await world.invoices("status") == ["valid", "replaced", "valid"])
-            #expect(try await world.invoices("suppliedOn") == ["2090-06-10", "2090-05-06", nil])
-            #expect(try await world.attachedTexts("invoice-cancelled", to: "vera").count == 2)
+            try await expectEqual(world.invoices("status"), ["valid", "replaced", "valid"])
+            try await expectEqual(world.invoices("suppliedOn"), ["2090-06-10", "2090-05-06", nil])
+            try await expectEqual(world.attachedTexts("invoice-cancelled", to: "vera").count, 2)
             try await world.bounce("invoice-cancelled")
-            #expect(try await world.listedNumbers() == ["INV-000002"])
+            try await expectEqual(world.listedNumbers(), ["INV-000002"])
         }
     }
 
@@ -260,7 +263,7 @@ import Testing
             ] {
                 try await browser.send(browser.open(path).form(), fields).text.expect(has: "must say why it has no VAT")
             }
-            #expect(try await world.invoices("status", after: .seconds(1)) == ["valid"])
+            try await expectEqual(world.invoices("status", after: .seconds(1)), ["valid"])
             try await browser.open("/dashboards/\(world.organization)").text.expect(
                 has: "Add an invoice note"
             )
@@ -268,7 +271,7 @@ import Testing
                 let settings =
                     #"{"country": "FR", "signatory": "A", "purpose": "B", "category": "C", "invoiceNote": "\#(note)"}"#
                 try await scene.put(world.uri + "/receipt-settings", settings)
-                #expect(try await world.invoices("status") == ["valid", "replaced"])
+                try await expectEqual(world.invoices("status"), ["valid", "replaced"])
             }
             try #require(try await world.attachedTexts("invoice-cancelled", to: "berta").last).expect(has: "Sans TVA")
         }
@@ -280,7 +283,7 @@ import Testing
             try await scene.post(order + "/refunds", "{}")
             let mailed = try await scene.world.attachedTexts("invoice-cancelled", to: "vera")
             #expect(mailed.map { $0.contains("Cancelled on") } == (hasEmail ? [true] : []))
-            #expect(try await scene.world.listedNumbers() == (hasEmail ? [] : ["INV-000001"]))
+            try await expectEqual(scene.world.listedNumbers(), (hasEmail ? [] : ["INV-000001"]))
         }
     }
 
@@ -292,8 +295,8 @@ import Testing
             try await world.runJobs()
             let ticket = try #require(try await world.get(order).json["tickets"][0]["id"].string)
             try await scene.post(order + "/refunds", #"{"ticketIds": ["\#(ticket)"]}"#)
-            #expect(try await world.attachedTexts("receipt-cancelled", to: "vera").count == 1)
-            #expect(try await world.attachedTexts("invoice-cancelled", to: "vera").count == 2)
+            try await expectEqual(world.attachedTexts("receipt-cancelled", to: "vera").count, 1)
+            try await expectEqual(world.attachedTexts("invoice-cancelled", to: "vera").count, 2)
             let payment = order.replacing("/v1/reservations", with: world.uri + "/offline-payments")
             try await scene.post(payment + "/refunds", #"{"amount": 240000, "date": "2026-06-02"}"#)
             try #require(try await world.attachedTexts("receipt-cancelled", to: "vera").last)
@@ -309,7 +312,7 @@ import Testing
             try await world.edit(scene.event, #"{"startsAt": "2026-11-08T01:00:00Z", "timeZone": "America/New_York"}"#)
             let settings =
                 #"{"country": "FR", "signatory": "A", "purpose": "B", "category": "C", "invoiceNote": "Sans TVA"}"#
-            #expect(try await world.put("/receipt-settings", settings).status == 200)
+            try await expectEqual(world.put("/receipt-settings", settings).status, 200)
             let order = try await scene.order(.init(claim: .company, amount: 80_00), Self.byInvoice)
             try await world.get(order + "/invoice").pdfText.expect(
                 has: "Date of service",
@@ -317,12 +320,12 @@ import Testing
                 "Sans TVA",
                 "40 €"
             )
-            #expect(
-                try await world.get(world.uri + "/ticket-invoices").json["items"][0]["suppliedOn"].string
-                    == "2026-11-07"
+            try await expectEqual(
+                world.get(world.uri + "/ticket-invoices").json["items"][0]["suppliedOn"].string,
+                "2026-11-07"
             )
             let form = try await browser.open(order.dropFirst(3) + "/invoice").form()
-            #expect(try await browser.send(form, ["address": ""]).status == 422)
+            try await expectEqual(browser.send(form, ["address": ""]).status, 422)
         }
     }
 
@@ -344,8 +347,8 @@ import Testing
             let issued = try await world.get(order + "/receipt").bytes
             try await world.upgrade()
             guard day < "2026" else {
-                #expect(try await world.corrections() == [])
-                #expect(try await world.get(order + "/receipt").bytes == issued)
+                try await expectEqual(world.corrections(), [])
+                try await expectEqual(world.get(order + "/receipt").bytes, issued)
                 return
             }
             try await world.sendCorrections()
@@ -354,7 +357,7 @@ import Testing
                 "2,000.00",
                 "Replaces"
             )
-            #expect(try await world.corrections() == [])
+            try await expectEqual(world.corrections(), [])
         }
     }
 
@@ -387,18 +390,18 @@ import Testing
                 }
             }
             try await world.upgrade()
-            #expect(try await world.corrections() == ["Berta Benz outdated", "Berta Benz outdated"])
-            #expect(try await world.post(world.uri + "/document-corrections/INV-1/done", "{}").status == 204)
+            try await expectEqual(world.corrections(), ["Berta Benz outdated", "Berta Benz outdated"])
+            try await expectEqual(world.post(world.uri + "/document-corrections/INV-1/done", "{}").status, 204)
             let number = try #require(try await world.listedNumbers().first)
-            #expect(try await world.post(world.uri + "/document-corrections/\(number)/done", "{}").status == 409)
+            try await expectEqual(world.post(world.uri + "/document-corrections/\(number)/done", "{}").status, 409)
             let browser = try await world.browser(world.owner)
             _ = try await browser.send(
                 browser.open("/organizations/\(world.organization)/document-corrections").form(),
                 [:]
             )
             #expect(try await world.register().contains("\(number) cancelled 240000"))
-            #expect(try await world.mails("receipt-cancelled", to: "vera").count == 2)
-            #expect(try await world.corrections() == [])
+            try await expectEqual(world.mails("receipt-cancelled", to: "vera").count, 2)
+            try await expectEqual(world.corrections(), [])
         }
     }
 
@@ -413,10 +416,10 @@ import Testing
             try await world.rewriteRegister { if $0.donor?.description == otto { $0.delivery = .post } }
             try await world.create(world.uri + "/offline-gifts/\(gift)/void", "")
             try await world.upgrade()
-            #expect(try await world.corrections() == ["Grace Hopper outdated", "Otto Post outdated"])
+            try await expectEqual(world.corrections(), ["Grace Hopper outdated", "Otto Post outdated"])
             try await world.sendCorrections()
-            #expect(try await world.corrections() == ["Grace Hopper to-post", "Otto Post to-post"])
-            #expect(try await world.get(world.uri + "/receipts/R-3").json["name"].string == "Ben Birch")
+            try await expectEqual(world.corrections(), ["Grace Hopper to-post", "Otto Post to-post"])
+            try await expectEqual(world.get(world.uri + "/receipts/R-3").json["name"].string, "Ben Birch")
             #expect(try await world.mails("receipt-cancelled", to: "ben").isEmpty)
         }
     }
@@ -434,7 +437,7 @@ extension CharityWorld {
         try await runJobs()
         try await edit(path, #"{"certifiedElsewhere": false}"#)
         try await runJobs()
-        try #require(try await post(path + "/confirm", "").status < 300)
+        try await requireComparison(post(path + "/confirm", "").status, <, 300)
         try await deliverYear()
         return path
     }
@@ -459,7 +462,7 @@ extension CharityWorld {
 
     fileprivate func sendCorrections() async throws {
         for number in try await listedNumbers() {
-            try #require(try await post(uri + "/document-corrections/\(number)/send", "").status == 204)
+            try await requireComparison(post(uri + "/document-corrections/\(number)/send", "").status, ==, 204)
         }
     }
 
@@ -487,7 +490,7 @@ extension CharityWorld {
             for key in [backfill.stateKey, backfill.progressKey] { txn.delete(key) }
         }
         try await Backfills(database, capabilities: Capabilities.all).complete()
-        #expect(try await register() == documents)
+        try await expectEqual(register(), documents)
         #expect(sentMails.count == mails)
         #expect(try await Verification(database).run().breaches.isEmpty)
     }

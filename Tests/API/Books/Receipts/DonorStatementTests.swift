@@ -47,8 +47,10 @@ import Testing
             let own = "/v1/users/me/statements/\(world.organization)"
             try await world.get(own, as: berta).pdfText.expect(has: "R-000003")
 
-            expect(
-                try await world.post(world.uri + "/donors/\(berta.id)/merge", #"{"donorId": "\#(grace)"}"#).status < 300
+            try await expectComparison(
+                world.post(world.uri + "/donors/\(berta.id)/merge", #"{"donorId": "\#(grace)"}"#).status,
+                <,
+                300
             )
             try await expectEqual(world.mailStatements(), 1)
             let texts = try await world.attachedTexts("yearly-statement", to: "berta")
@@ -56,9 +58,10 @@ import Testing
             texts.joined().expect(has: "590.00", "R-000005", "Replaces R-000003, R-000004", "does not certify")
             try await world.get(own, as: berta).pdfText.expect(has: "90.00", lacks: "500.00", "2 Hill", "R-0")
 
-            expect(
-                try await world.post(world.uri + "/donors/\(berta.id)/separate", #"{"donorId": "\#(grace)"}"#).status
-                    < 300
+            try await expectComparison(
+                world.post(world.uri + "/donors/\(berta.id)/separate", #"{"donorId": "\#(grace)"}"#).status,
+                <,
+                300
             )
             try await expectEqual(
                 world.register("statement").suffix(2),
@@ -116,7 +119,7 @@ import Testing
     @Test func belowLevelFourTheCountOmitsAnonymousDonorsToo() async throws {
         try await CharityWorld.run { world in
             world.server.backend.level = .realMoney
-            expect(try await world.client.send(.post, world.uri + "/approve").status < 300)
+            try await expectComparison(world.client.send(.post, world.uri + "/approve").status, <, 300)
             try await world.give(100, as: world.client.user("berta"))
             try await world.give(200, as: world.client.user("carl"), anonymous: true)
             try await world.recordCheque(300)
@@ -136,8 +139,10 @@ import Testing
             let header = try await world.mails("message-to-donors", to: "grace").first?.value("List-Unsubscribe")
             let path = try #require(header?.firstMatch(of: #/://[^/]+([^>]+)/#)?.1)
             let form: HTTPFields = [.contentType: "application/x-www-form-urlencoded"]
-            expect(
-                try await world.client.send(.post, String(path), form, body: "List-Unsubscribe=One-Click").status < 300
+            try await expectComparison(
+                world.client.send(.post, String(path), form, body: "List-Unsubscribe=One-Click").status,
+                <,
+                300
             )
 
             try await world.recordCheque(200, mailed: true)

@@ -109,7 +109,8 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             try await Self.give(0..<80, world)
             let counts = try await Self.runJobs(world)
-            #expect(counts.failed == 0 && Self.rows("donor-records", world).count == 80)
+            #expect(counts.failed == 0)
+            #expect(Self.rows("donor-records", world).count == 80)
             #expect(Set(Self.rows("receipt-register", world).map(\.entry.version)).count > 1)
             try await Self.expectNumbers(80, world)
         }
@@ -145,7 +146,7 @@ import Testing
             }
             try await expectEqual(world.attachedTexts("donation-receipt", to: "donor0").count, 1)
             let dead = try await world.client.send(.get, "/v1/jobs?status=dead").json["items"][0]["id"].string
-            expect(try await world.client.send(.post, "/v1/jobs/\(dead ?? "")/replay").status < 300)
+            try await expectComparison(world.client.send(.post, "/v1/jobs/\(dead ?? "")/replay").status, <, 300)
             try await expectEqual(Self.runJobs(world).failed, 0)
             expectEqual(Self.receiptMails(world), 1)
             try await Self.expectNumbers(1, world)
@@ -199,7 +200,7 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             let donors = try await Self.give(0..<2, world)
             try await Self.commit(Self.jobs("donation-settled", world), world)
-            try #require(try await world.client.send(.delete, "/v1/users/\(donors[0].id)").status == 204)
+            try await requireComparison(world.client.send(.delete, "/v1/users/\(donors[0].id)").status, ==, 204)
             try await expectEqual(Self.runJobs(world).failed, 0)
             expectEqual(Self.receiptMails(world), 1)
             let stored = (Self.rows("donor-records", world) + Self.rows("donor-words", world)).flatMap { row in
@@ -239,7 +240,8 @@ import Testing
             try await Self.give(0..<2, world)
             try await Self.give(2..<5, world, anonymous: true)
             try await Self.runJobs(world)
-            #expect(Self.rows("donor-records", world).count == 2 && Self.receiptMails(world) == 5)
+            #expect(Self.rows("donor-records", world).count == 2)
+            #expect(Self.receiptMails(world) == 5)
             try await Self.expectNumbers(2, world)
         }
     }

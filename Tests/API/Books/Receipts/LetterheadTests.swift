@@ -3,6 +3,7 @@ import Foundation
 import HTTPTypes
 import KVStore
 import PDF
+import TestAssertions
 import Testing
 
 @testable import API
@@ -70,7 +71,11 @@ import Testing
             let setting = "/v1/config/site.organization"
             let version = try #require(try await world.client.send(.get, setting).headers[.eTag])
             let body = #"{"value": "\#(world.organization)"}"#
-            try #require(try await world.client.send(.put, setting, [.ifMatch: version], body: body).status == 200)
+            try await requireComparison(
+                world.client.send(.put, setting, [.ifMatch: version], body: body).status,
+                ==,
+                200
+            )
             let berta = try await world.client.user("berta")
             try await world.create("/v1/donations", world.cardGift(500), as: berta)
             for kind in ["welcome", "donation-receipt"] {
@@ -95,7 +100,7 @@ import Testing
                 .expect(has: "Name of amelie made Name of berta a manager")
 
             try await world.put("/members/\(carl.id)", #"{"role": "owner"}"#)
-            #expect(try await world.client.send(.delete, world.uri + "/members/\(carl.id)", as: carl).status == 204)
+            try await expectEqual(world.client.send(.delete, world.uri + "/members/\(carl.id)", as: carl).status, 204)
             try await world.notifications("owner-removed", of: world.owner).joined()
                 .expect(has: "an invited person", lacks: "carl", carl.id)
         }
@@ -115,9 +120,9 @@ import Testing
 
             try await world.setLogo(Self.blue)
             try await world.put("/profile", ##"{"legalName": "Marina", "color": "#123456"}"##)
-            #expect(try await world.get("/v1/donations/\(gift)/receipt", as: berta).bytes == original.bytes)
+            try await expectEqual(world.get("/v1/donations/\(gift)/receipt", as: berta).bytes, original.bytes)
             // What a node without the cached logo reads.
-            #expect(try await platform.services.database.snapshot().logo(version) == png)
+            try await expectEqual(platform.services.database.snapshot().logo(version), png)
             let page = try await world.browser(berta).open("/me/gifts/\(gift)/receipt")
             #expect(page.html.contains("v=\(version.number)"))
             for text in [page.text, try original.pdfText] {

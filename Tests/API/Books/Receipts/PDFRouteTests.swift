@@ -47,7 +47,8 @@ import Testing
             let uri = "/v1/donations/\(donation)/receipt"
 
             let receipt = try await client.send(.get, uri, as: donor)
-            #expect(receipt.status == 200 && receipt.headers[.contentType] == "application/pdf")
+            #expect(receipt.status == 200)
+            #expect(receipt.headers[.contentType] == "application/pdf")
             #expect(receipt.headers[.contentDisposition] == "inline; filename=\"receipt-\(donation).pdf\"")
             #expect(receipt.headers[.cacheControl] == "no-store")
             #expect(receipt.bytes.starts(with: Array("%PDF-".utf8)))
@@ -81,7 +82,8 @@ import Testing
             let given = try await client.send(.post, "/v1/donations", key: "a", body: gift)
             #expect(given.status == 202)
             let receipt = try await client.send(.get, "/v1/donations/\(given.json["id"].string ?? "")/receipt")
-            #expect(receipt.status == 409 && receipt.code == "not-paid")
+            #expect(receipt.status == 409)
+            #expect(receipt.code == "not-paid")
         }
     }
 
@@ -104,7 +106,8 @@ import Testing
             let uri = "/v1/tickets/\(ticket)/paper"
 
             let paper = try await client.send(.get, uri, as: guest)
-            #expect(paper.status == 200 && paper.headers[.contentType] == "application/pdf")
+            #expect(paper.status == 200)
+            #expect(paper.headers[.contentType] == "application/pdf")
             #expect(paper.headers[.contentDisposition] == "inline; filename=\"ticket-\(ticket).pdf\"")
             #expect(Self.has(paper, "Ticket \(ticket): Supper"))
             try await expectEqual(client.send(.get, uri, as: organizer).status, 404)

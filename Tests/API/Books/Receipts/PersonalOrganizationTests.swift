@@ -52,10 +52,12 @@ import Testing
             let signIn = try await browser.open("/sign-in").form()
             _ = try await browser.send(signIn, ["username": donor.username, "password": donor.password])
             let page = try await browser.open("/me/gifts/\(donation)/receipt")
-            #expect(page.status == 200 && page.text.contains("Roofs"))
+            #expect(page.status == 200)
+            #expect(page.text.contains("Roofs"))
             #expect(!page.text.contains("Roofs Name of amelie"))
             let document = try await browser.open("/me/gifts/\(donation)/receipt.pdf")
-            #expect(document.status == 200 && document.html.hasPrefix("%PDF-"))
+            #expect(document.status == 200)
+            #expect(document.html.hasPrefix("%PDF-"))
         }
     }
 

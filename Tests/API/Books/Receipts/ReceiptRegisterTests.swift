@@ -213,7 +213,11 @@ import Testing
             let gift = try await world.recordCheque(700, mailed: true).gift
             try await world.runJobs()
             let other = try await world.create(world.uri + "/contacts", #"{"name": "Ida Noddack"}"#)
-            expect(try await world.post(world.uri + "/gifts/\(gift)/move", #"{"donorId": "\#(other)"}"#).status < 300)
+            try await expectComparison(
+                world.post(world.uri + "/gifts/\(gift)/move", #"{"donorId": "\#(other)"}"#).status,
+                <,
+                300
+            )
             try await expectEqual(world.register(), ["R-000001 replaced 700", "R-000002 valid 700"])
             try await expectEqual(world.get(world.uri + "/receipts/R-000002").json["name"].string, "Ida Noddack")
             try await world.attachedTexts("receipt-cancelled", to: "grace").joined().expect(has: "Grace", lacks: "Ida")
@@ -227,7 +231,11 @@ import Testing
             try await world.runJobs()
             let gift = try #require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
             let grace = try await world.create(world.uri + "/contacts", CharityWorld.grace)
-            expect(try await world.post(world.uri + "/gifts/\(gift)/move", #"{"donorId": "\#(grace)"}"#).status < 300)
+            try await expectComparison(
+                world.post(world.uri + "/gifts/\(gift)/move", #"{"donorId": "\#(grace)"}"#).status,
+                <,
+                300
+            )
             try await expectEqual(world.post(world.uri + "/receipts/R-1/replace", #"{"name": "Grace"}"#).status, 200)
             try await expectEqual(world.post(world.uri + "/receipts/R-2/resend", "").status, 200)
             try await world.attachedTexts("receipt-cancelled", to: "berta").joined().expect(

@@ -32,7 +32,8 @@ import Testing
                     let receipt = try await scene.receipt(for: amount)
                     let line = try #require(receipt["gifts"].array?.first)
                     let row: Comment = "\(path.name), \(claim): \(receipt)"
-                    #expect(receipt["kind"].string == path.kind.name && receipt["status"].string == "valid", row)
+                    #expect(receipt["kind"].string == path.kind.name, row)
+                    #expect(receipt["status"].string == "valid", row)
                     let name = receipt["name"].string?.lowercased() ?? ""
                     #expect(name.contains(claim == .company ? "benz tools" : "berta"), row)
                     #expect(receipt["address"].string?.hasPrefix(payment.street) == true, row)

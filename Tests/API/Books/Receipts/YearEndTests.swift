@@ -2,6 +2,7 @@ import Domain
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -17,26 +18,26 @@ import Testing
             try await world.recordCheque(200)
             try await world.recordCheque(300, from: Self.otto)
             try await world.advance(to: "2026-01-10T12:00:00Z")
-            #expect(try await world.yearEnd("check") == ["donors": 3, "toMail": 2, "toPost": 1])
-            #expect(try await world.register("statement") == [])
+            try await expectEqual(world.yearEnd("check"), ["donors": 3, "toMail": 2, "toPost": 1])
+            try await expectEqual(world.register("statement"), [])
 
-            #expect(try await world.yearEnd("issue") == ["donors": 3, "mailed": 2, "letters": 1])
+            try await expectEqual(world.yearEnd("issue"), ["donors": 3, "mailed": 2, "letters": 1])
             try await world.letters().expect(has: "Otto Post", "9 Lane", "3.00", lacks: "Grace", "Page ")
-            #expect(try await world.yearEnd("check") == ["donors": 3, "letters": 1])
+            try await expectEqual(world.yearEnd("check"), ["donors": 3, "letters": 1])
             let stale = #"{"year": 2025, "task": "confirm-post", "revision": 1}"#
-            #expect(try await world.post(world.uri + "/year-end", stale).code == "year-end-changed")
-            #expect(try await world.yearEnd("confirm-post") == ["donors": 3, "posted": 1])
-            #expect(try await world.yearEnd("issue") == ["donors": 3])
+            try await expectEqual(world.post(world.uri + "/year-end", stale).code, "year-end-changed")
+            try await expectEqual(world.yearEnd("confirm-post"), ["donors": 3, "posted": 1])
+            try await expectEqual(world.yearEnd("issue"), ["donors": 3])
 
             try await world.refund(300, ofDonation: donation)
             try await world.attachedTexts("receipt-cancelled", to: "berta").joined().expect(has: "Replaces", "7.00")
-            #expect(try await world.yearEnd("check") == ["donors": 3])
+            try await expectEqual(world.yearEnd("check"), ["donors": 3])
 
             try await world.recordCheque(50)
-            #expect(try await world.yearEnd("check") == ["donors": 3, "toMail": 1])
-            #expect(try await world.lacking() == ["Grace Hopper: outdated"])
-            #expect(try await world.yearEnd("issue") == ["donors": 3, "mailed": 1])
-            #expect(try await world.mails("yearly-statement", to: "berta").count == 1)
+            try await expectEqual(world.yearEnd("check"), ["donors": 3, "toMail": 1])
+            try await expectEqual(world.lacking(), ["Grace Hopper: outdated"])
+            try await expectEqual(world.yearEnd("issue"), ["donors": 3, "mailed": 1])
+            try await expectEqual(world.mails("yearly-statement", to: "berta").count, 1)
             #expect(try await world.mails("receipt-cancelled", to: "grace").isEmpty)
             try await world.attachedTexts("yearly-statement", to: "grace").joined().expect(has: "Replaces", "2.50")
         }
@@ -48,19 +49,19 @@ import Testing
             let berta = try await world.client.user("berta")
             try await world.give(1_000, as: berta)
             let otto = try await world.recordCheque(300, from: #"{"name": "Otto Post"}"#).donor
-            #expect(try await world.yearEnd("check") == ["donors": 2, "toMail": 1, "toPost": 1, "blocked": 2])
+            try await expectEqual(world.yearEnd("check"), ["donors": 2, "toMail": 1, "toPost": 1, "blocked": 2])
             for id in [berta.id, otto] { try await world.correct(id, #"{"address": "9 Lane\nHalifax"}"#) }
             try await world.give(50, as: berta)
-            #expect(try await world.yearEnd("check") == ["donors": 2, "toMail": 1, "toPost": 1, "taxReceipts": 3])
+            try await expectEqual(world.yearEnd("check"), ["donors": 2, "toMail": 1, "toPost": 1, "taxReceipts": 3])
 
             try await world.get(world.uri + "/contacts/\(otto)/statement?year=2025&receipts=true").pdfText
                 .expect(has: "Your gifts in 2025", "Official receipt", "9 Lane")
-            #expect(try await world.yearEnd("issue") == ["donors": 2, "mailed": 1, "letters": 1])
+            try await expectEqual(world.yearEnd("issue"), ["donors": 2, "mailed": 1, "letters": 1])
             let mailed = try await world.attachedTexts("yearly-statement", to: "berta").joined()
             #expect(mailed.ranges(of: "Official receipt for income tax").count == 2)
             #expect(try await world.mails("receipt-cancelled", to: "berta").isEmpty)
-            #expect(try await world.register("donation").count { $0.contains("valid") } == 2)
-            #expect(try await world.yearEnd("issue") == ["donors": 2, "letters": 1])
+            try await expectEqual(world.register("donation").count { $0.contains("valid") }, 2)
+            try await expectEqual(world.yearEnd("issue"), ["donors": 2, "letters": 1])
         }
     }
 
@@ -77,7 +78,7 @@ import Testing
             let own = try await world.get(world.uri + "/contacts/\(otto)/statement?year=2025&receipts=true").pdfText
             #expect(max(1, own.ranges(of: "Page ").count) == pages, "\(own)")
             _ = try await world.yearEnd("confirm-post")
-            #expect(try await world.yearEnd("check") == ["donors": 1])
+            try await expectEqual(world.yearEnd("check"), ["donors": 1])
         }
     }
 
@@ -96,8 +97,8 @@ import Testing
             typed["postmarkedOn"] = "2025-12-30"
             _ = try await browser.send(refused.form(), typed)
 
-            #expect(try await world.yearEnd("issue") == ["donors": 1, "letters": 1])
-            #expect(try await world.get(world.uri + "/receipts/R-1").json["gifts"][0]["date"].string == "2025-12-30")
+            try await expectEqual(world.yearEnd("issue"), ["donors": 1, "letters": 1])
+            try await expectEqual(world.get(world.uri + "/receipts/R-1").json["gifts"][0]["date"].string, "2025-12-30")
             let totals = try await world.get(world.uri + "/year-end?year=2025").json["totals"][0]
             #expect([totals["stated"].int, totals["booked"].int] == [30_000, 0])
         }
@@ -119,11 +120,11 @@ import Testing
                 {"country": "DE", "signatory": "A", "placeOfIssue": "Ulm", "purpose": "B", "taxOffice": "Ulm", \
                 "exemptionNotice": "C", "exemptionDate": "2024-05-03"}
                 """
-            #expect(try await world.put("/receipt-settings", settings).status == 200)
-            #expect(try await world.yearEnd("check") == ["donors": 1, "toPost": 1, "taxReceipts": 2])
-            #expect(try await world.yearEnd("issue") == ["donors": 1, "letters": 1])
-            #expect(try await world.letters().ranges(of: "EStDV").count == 1)
-            #expect(try await world.yearEnd("check") == ["donors": 1, "letters": 1])
+            try await expectEqual(world.put("/receipt-settings", settings).status, 200)
+            try await expectEqual(world.yearEnd("check"), ["donors": 1, "toPost": 1, "taxReceipts": 2])
+            try await expectEqual(world.yearEnd("issue"), ["donors": 1, "letters": 1])
+            try await expectEqual(world.letters().ranges(of: "EStDV").count, 1)
+            try await expectEqual(world.yearEnd("check"), ["donors": 1, "letters": 1])
         }
     }
 
@@ -135,10 +136,12 @@ import Testing
             let carl = try await world.client.user("carl")
             let donation = try await world.give(500, as: carl)
             try await world.runJobs()
-            #expect(
-                try await world.post(world.uri + "/donors/\(id)/merge", #"{"donorId": "\#(carl.id)"}"#).status < 300
+            try await expectComparison(
+                world.post(world.uri + "/donors/\(id)/merge", #"{"donorId": "\#(carl.id)"}"#).status,
+                <,
+                300
             )
-            #expect(try await world.yearEnd("issue") == ["donors": 1, "mailed": 1, "blocked": 1])
+            try await expectEqual(world.yearEnd("issue"), ["donors": 1, "mailed": 1, "blocked": 1])
             try await world.get("/v1/donations/\(donation)/receipt", as: carl).pdfText.expect(lacks: "2 Hill")
         }
     }
@@ -151,13 +154,16 @@ import Testing
             try await world.advance(to: "2026-01-10T12:00:00Z")
             for expected in [1, 1, 2] {
                 if expected == 2 { try await world.create("/v1/transactions/\(gift)/refunds", #"{"amount": 700}"#) }
-                #expect(try await world.yearEnd("issue") == [:])
-                #expect(try await world.mails("yearly-statement", to: "carl").count == expected)
+                try await expectEqual(world.yearEnd("issue"), [:])
+                try await expectEqual(world.mails("yearly-statement", to: "carl").count, expected)
                 try await world.runJobs(after: .seconds(86_400))
             }
-            #expect(try await world.lacking() == [])
+            try await expectEqual(world.lacking(), [])
             try await world.letters().expect(has: "no letter")
-            #expect(try await world.get(world.uri + "/statement-mailings").json["items"].array?.first?["sent"].int == 0)
+            try await expectEqual(
+                world.get(world.uri + "/statement-mailings").json["items"].array?.first?["sent"].int,
+                0
+            )
         }
     }
 
@@ -167,7 +173,7 @@ import Testing
             let donation = try await world.give(1_000, as: berta)
             try await world.give(70, as: berta, anonymous: true)
             try await world.recordCheque(5_000)
-            #expect(try await world.put("/books/first-day", #"{"firstDay": "2025-04-01"}"#).status < 300)
+            try await expectComparison(world.put("/books/first-day", #"{"firstDay": "2025-04-01"}"#).status, <, 300)
             try await world.advance(to: "2026-01-10T12:00:00Z")
             try await world.refund(300, ofDonation: donation)
             _ = try await world.yearEnd("check")
@@ -198,7 +204,7 @@ import Testing
 
             _ = try await world.yearEnd("confirm-post")
             try await world.correct(otto, #"{"language": null, "address": "2 Elsewhere"}"#)
-            #expect(try await world.yearEnd("check") == ["donors": 1])
+            try await expectEqual(world.yearEnd("check"), ["donors": 1])
         }
     }
 
@@ -256,11 +262,11 @@ import Testing
             world.server.backend.level = 4
             try await world.recordCheque(200)
             try await world.advance(to: "2026-01-10T12:00:00Z")
-            #expect(try await world.mailStatements() == 1)
+            try await expectEqual(world.mailStatements(), 1)
             let check = #"{"year": 2025, "task": "check"}"#
-            #expect(try await world.post(world.uri + "/year-end", check).code == "upgrade-not-finished")
+            try await expectEqual(world.post(world.uri + "/year-end", check).code, "upgrade-not-finished")
             world.server.backend.level = .newest
-            #expect(try await world.yearEnd("issue") == ["donors": 1])
+            try await expectEqual(world.yearEnd("issue"), ["donors": 1])
         }
     }
 }

@@ -48,7 +48,7 @@ import Testing
 
             let (uri, year) = (world.uri + "/statement-mailings", #"{"year": 2025}"#)
             try await expectEqual(world.post(uri, year).code, "organization-not-approved")
-            expect(try await world.client.send(.post, world.uri + "/approve").status < 300)
+            try await expectComparison(world.client.send(.post, world.uri + "/approve").status, <, 300)
             try await expectEqual(world.post(uri, #"{"year": 2027}"#).status, 422)
             try await expectEqual(world.post(uri, year).status, 202)
             try await expectEqual(world.post(uri, year).code, "mailed-recently")
@@ -61,13 +61,15 @@ import Testing
                 let mails = try await world.mails("yearly-statement", to: name)
                 #expect(mails.count == totals.count, "\(name)")
                 for (mail, total) in zip(mails, totals) {
-                    #expect(mail.firstText.contains(total) && mail.attachedFiles.map(\.isPDF) == [true], "\(name)")
+                    #expect(mail.firstText.contains(total), "\(name)")
+                    #expect(mail.attachedFiles.map(\.isPDF) == [true], "\(name)")
                 }
             }
             expect(try await world.get("/v1/users/me/export", as: carl).text.contains("yearly-statement"))
             expect(try await !world.client.send(.get, "/v1/users/\(carl.id)/export").text.contains("yearly-statement"))
             let mailing = try #require(try await world.get(uri).json["items"].array?.first)
-            #expect(mailing["status"].string == "finished" && mailing["sent"].int == 2)
+            #expect(mailing["status"].string == "finished")
+            #expect(mailing["sent"].int == 2)
         }
     }
 }

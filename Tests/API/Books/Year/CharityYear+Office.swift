@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -39,7 +40,7 @@ extension CharityYear {
     func deposit() async throws -> Bool {
         let chosen = undeposited.prefix(2)
         if chosen.isEmpty { return false }
-        try #require(try await scene.deposit(chosen.map { ids[$0] }, on: today).status == 201)
+        try await requireComparison(scene.deposit(chosen.map { ids[$0] }, on: today).status, ==, 201)
         deposited.formUnion(chosen)
         model.book(chosen.map { model.items[$0] }.sum(\.gross), debit: "bank", credit: "undeposited", on: today)
         return true

@@ -93,7 +93,11 @@ import Testing
 
         func erase(_ user: TestUser) async throws {
             let password = #"{"password": "\#(user.password)"}"#
-            expect(try await world.client.send(.delete, "/v1/users/me", as: user, body: password).status < 300)
+            try await expectComparison(
+                world.client.send(.delete, "/v1/users/me", as: user, body: password).status,
+                <,
+                300
+            )
         }
     }
 
@@ -122,7 +126,9 @@ import Testing
     @Test func prefilledLinksAndNoncesStayPersonal() async throws {
         try await Crowd.run { crowd in
             let prefilled = try await crowd.open("?amount=77&message=For+Gran&attempt=mine").form().fields
-            #expect(prefilled["own"] == "77" && prefilled["message"] == "For Gran" && prefilled["attempt"] == "mine")
+            #expect(prefilled["own"] == "77")
+            #expect(prefilled["message"] == "For Gran")
+            #expect(prefilled["attempt"] == "mine")
             var forms = [try await crowd.open("?attempt=a").form().fields]
             for _ in 0..<3 { forms.append(try await crowd.open().form().fields) }
             #expect(forms.allSatisfy { $0["own"] == "" && $0["message"] == "" })

@@ -51,7 +51,8 @@ import Testing
                 case .commit: break
                 }
             }
-            #expect(donations == DonorThanks.giftsRead && scans == 2)
+            #expect(donations == DonorThanks.giftsRead)
+            #expect(scans == 2)
         }
     }
 }

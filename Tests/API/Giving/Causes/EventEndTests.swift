@@ -34,9 +34,10 @@ import Testing
             let visitor = Browser(site.client.client)
 
             let reservation = try await site.make("/v1/reservations", order, as: site.dora)
-            expect(
-                try await site.post("/v1/reservations/\(reservation)/payment", "{\(wallet)}", as: site.dora).status
-                    < 300
+            try await expectComparison(
+                site.post("/v1/reservations/\(reservation)/payment", "{\(wallet)}", as: site.dora).status,
+                <,
+                300
             )
             let recurring = try await site.make("/v1/recurring-gifts", weekly, as: site.dora)
             try await expectEqual(
@@ -56,7 +57,8 @@ import Testing
             try await site.runJobs()
             let (id, donor) = (try #require(RecurringGiftID(recurring)), try #require(UserID(site.dora.id)))
             let stopped = try await platform.registry[RecurringGifts.self].gift(id, for: donor).record
-            #expect(stopped.status == .paused && stopped.pauseReason == .eventClosed)
+            #expect(stopped.status == .paused)
+            #expect(stopped.pauseReason == .eventClosed)
             try await expectEqual(platform.causes.totals(of: #require(EventID(event))).raised.amount, 1_000)
         }
     }

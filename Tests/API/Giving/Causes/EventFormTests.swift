@@ -52,7 +52,8 @@ import Testing
             }
             let id = try await browser.send(form, typed).address.split(separator: "/")[1]
             let event = try await client.send(.get, "/v1/events/\(id)").json
-            #expect(event["currency"].string == "GBP" && event["timeZone"].string == "America/New_York")
+            #expect(event["currency"].string == "GBP")
+            #expect(event["timeZone"].string == "America/New_York")
             #expect(event["startsAt"].string?.hasPrefix("2031-11-02T05:45") == true)
             #expect(event["endsAt"].string?.hasPrefix("2031-11-02T06:15") == true)
         }

@@ -20,7 +20,8 @@ import Testing
                 "endsAt": "2031-09-20T17:00", "timeZone": "Europe/Berlin", "goal": "lots",
             ]
             let wrong = try await browser.send(form, typed)
-            #expect(wrong.status == 422 && wrong.text.contains("The end must be after the start."))
+            #expect(wrong.status == 422)
+            #expect(wrong.text.contains("The end must be after the start."))
             try expectEqual(wrong.form().fields["description"], "Soup & bread")
             typed.merge(["endsAt": "2031-09-20T22:00", "goal": "1,500"]) { $1 }
             let made = try await browser.send(wrong.form(), typed)
@@ -36,12 +37,15 @@ import Testing
             #expect(page.text.contains("Saturday 20 September 2031, 6 pm to 10 pm Berlin time"), "\(page.text)")
 
             let first = try await browser.open(dashboard + "/edit").form()
-            #expect(first.fields["startsAt"] == "2031-09-20T18:00" && first.fields["goal"] == "1500")
+            #expect(first.fields["startsAt"] == "2031-09-20T18:00")
+            #expect(first.fields["goal"] == "1500")
             let changed = try await browser.send(first, ["name": "Late supper", "capacity": "30"])
-            #expect(changed.address == dashboard && changed.text.contains("Late supper"), "\(changed.text)")
+            #expect(changed.address == dashboard, "\(changed.text)")
+            #expect(changed.text.contains("Late supper"), "\(changed.text)")
             // A concurrent change is not silently overwritten.
             let stale = try await browser.send(first, ["name": "Early supper"])
-            #expect(stale.status == 409 && stale.text.contains("It now says: Late supper"))
+            #expect(stale.status == 409)
+            #expect(stale.text.contains("It now says: Late supper"))
             expect(try await browser.send(stale.form()).text.contains("Early supper"))
         }
     }
@@ -157,7 +161,8 @@ import Testing
             #expect(server.cluster.state.withLockedValue { $0.orders } == ["drain 1"])
             server.cluster.state.withLockedValue { $0.failure = .refused("node 2 is down") }
             let refused = try await browser.send(browser.open("/console/nodes/1/drain").form())
-            #expect(refused.status == 409 && refused.text.contains("Node 2 is down"))
+            #expect(refused.status == 409)
+            #expect(refused.text.contains("Node 2 is down"))
             expect(try await browser.open("/console/jobs").text.contains("There are none."))
         }
     }

@@ -44,10 +44,9 @@ import Testing
                     "Dry &lt;homes&gt;", "We mend roofs.", "/causes/\(boats)#give", root + "b-small.jpg",
                     #"alt="Mill""#,
                 ]
-                #expect(
-                    parts.filter { !html.contains($0) } == [] && !html.contains("twin")
-                        && !html.contains("scene-table-dusk")
-                )
+                #expect(parts.filter { !html.contains($0) } == [])
+                #expect(!html.contains("twin"))
+                #expect(!html.contains("scene-table-dusk"))
             }
             try await expectEqual(visitor.open(root + "c.png").headers[.contentType], "image/png")
             try await expectEqual(visitor.open(root + "b-large.jpg").status, 200)

@@ -44,7 +44,8 @@ import Testing
                 let tag = String(decoding: part.prefix { $0 != 62 }, as: UTF8.self)
                 let name = String(tag.prefix { $0 != " " })
                 if name == "a" {
-                    #expect(tag.hasPrefix("a href=\"https://") && tag.utf8.count { $0 == 34 } == 4, "\(story)")
+                    #expect(tag.hasPrefix("a href=\"https://"), "\(story)")
+                    #expect(tag.utf8.count { $0 == 34 } == 4, "\(story)")
                     #expect(!open.contains("a"), "\(story)")
                 }
                 if tags.contains(name) {

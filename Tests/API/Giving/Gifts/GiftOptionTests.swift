@@ -18,7 +18,8 @@ import Testing
             try await scene.donate(1_000, key: "plain")
             let options = #", "coverFee": true, "inHonorOf": "Grandma", "showName": true, "allowContact": true"#
             let made = try await scene.donate(4_000, options, key: "a")
-            #expect(made.json["amount"].int == 4_151 && made.json["options"]["coveredFee"].int == 151, "\(made.text)")
+            #expect(made.json["amount"].int == 4_151, "\(made.text)")
+            #expect(made.json["options"]["coveredFee"].int == 151, "\(made.text)")
             try await expectEqual(scene.donate(4_000, options, key: "a").bytes, made.bytes)
             #expect(scene.charges.sorted() == [1_000, 4_151])
             let path = "/v1/events/\(scene.event)/supporters"
@@ -34,7 +35,11 @@ import Testing
             try await scene.donate(1_000, #", "showName": true"#, key: "a")
             let stranger = try await scene.client.user("stranger")
             for (step, isNamed) in [("block", false), ("unblock", true)] {
-                expect(try await scene.client.send(.post, "/v1/users/\(scene.payer.id)/\(step)").status < 300)
+                try await expectComparison(
+                    scene.client.send(.post, "/v1/users/\(scene.payer.id)/\(step)").status,
+                    <,
+                    300
+                )
                 let seen = try await scene.client.send(.get, "/v1/events/\(scene.event)/supporters", as: stranger)
                 #expect(seen.json["items"].array?.map { $0["name"].string != nil } == [isNamed])
             }
@@ -64,7 +69,8 @@ import Testing
             ]
             for (members, pointer) in cases {
                 let answer = try await scene.give(1_000, members, key: pointer)
-                #expect(answer.status == 422 && answer.text.contains(pointer), "\(answer.text)")
+                #expect(answer.status == 422, "\(answer.text)")
+                #expect(answer.text.contains(pointer), "\(answer.text)")
             }
             #expect(scene.charges == [])
         }
@@ -78,7 +84,8 @@ import Testing
             try await scene.pass(8 * 86_400, steps: 8)
             try await scene.pass(60, steps: 3)
             let last = try #require(try await scene.get("/v1/users/me/donations")["items"].array?.first)
-            #expect(last["amount"].int == 2_000 && last["options"]["inHonorOf"].string == "Grandma")
+            #expect(last["amount"].int == 2_000)
+            #expect(last["options"]["inHonorOf"].string == "Grandma")
         }
     }
 
@@ -99,7 +106,8 @@ import Testing
                 ("12.345", "Do you mean $12,345?"), ("€50", "in USD"), ("12 50", "for example 12.50"),
             ] {
                 let refused = try await browser.send(form, ["own": typed, "source": "wallet"])
-                #expect(refused.status == 422 && refused.text.contains(text), "\(refused.text)")
+                #expect(refused.status == 422, "\(refused.text)")
+                #expect(refused.text.contains(text), "\(refused.text)")
             }
             try await expectEqual(GivingPageTests.raised(server, cause), 0)
             let thanks = try await browser.send(
@@ -128,7 +136,8 @@ import Testing
                 .contains("added-gift-failed")
             #expect(reservation["status"].string == "paid")
             #expect(scene.charges.sorted() == (card == .ok ? [500, 1_200] : [1_200]))
-            #expect(raised == (card == .ok ? 500 : 0) && isTold == (card != .ok))
+            #expect(raised == (card == .ok ? 500 : 0))
+            #expect(isTold == (card != .ok))
             #expect((reservation["giftDonationId"].string != nil) == (card == .ok))
             try await expectEqual(
                 scene.client.send(.delete, held + "/gift", as: scene.payer).status,
@@ -143,7 +152,8 @@ import Testing
             let page = try await browser.open("/events/\(scene.event)")
             let form = try await browser.send(page.form(), ["places1": "1"]).form()
             let refused = try await browser.send(form, ["gift": "40", "source": "wallet"])
-            #expect(refused.status == 422 && refused.text.contains("not have enough for the tickets and this gift"))
+            #expect(refused.status == 422)
+            #expect(refused.text.contains("not have enough for the tickets and this gift"))
             let review = try await browser.send(form, ["gift": "7,50", "source": "wallet"])
             for _ in 0..<2 {
                 let paid = try await browser.send(review.form())

@@ -32,7 +32,7 @@ import Testing
     @Test func aQueuedMailIsDroppedIfConsentIsWithdrawn() async throws {
         try await DonorWorld.run { world in
             try await world.record(1, #", "donor": {"name": "Cy", "email": "cy@example.net", "allowContact": true}"#)
-            expect(try await world.client.send(.post, world.root + "/approve").status < 300)
+            try await expectComparison(world.client.send(.post, world.root + "/approve").status, <, 300)
             let message = #"{"audience": "donors", "subject": "Thanks", "text": "We built it."}"#
             try await world.post(world.root + "/messages", message)
             try await world.runJobs()
@@ -56,7 +56,8 @@ import Testing
             switch change {
             case .nothing: break
             case .blockedAddress: _ = try await platform.services.database.transact { try await $0.stopMail(to: id) }
-            case .blockedAccount: expect(try await world.client.send(.post, "/v1/users/\(ada.id)/block").status < 300)
+            case .blockedAccount:
+                try await expectComparison(world.client.send(.post, "/v1/users/\(ada.id)/block").status, <, 300)
             case .erasure:
                 let body = #"{"password": "\#(ada.password)"}"#
                 let response = try await world.client.send(.delete, "/v1/users/me", as: ada, body: body)

@@ -26,14 +26,17 @@ import Testing
             _ = try await client.topUp(1_000, key: "t")
             let body = Self.body(event, source)
             let made = try await client.send(.post, Self.path, key: "r", body: body)
-            #expect(made.status == 201 && made.json["status"].string == "active")
-            #expect(made.json["interval"].string == "monthly" && made.json["amount"].int == 500)
+            #expect(made.status == 201)
+            #expect(made.json["status"].string == "active")
+            #expect(made.json["interval"].string == "monthly")
+            #expect(made.json["amount"].int == 500)
             #expect(made.json["nextAt"].string?.hasPrefix("2025-07-15T") == true)
             try await expectEqual(client.send(.post, Self.path, key: "r", body: body).bytes, made.bytes)
             let place = try #require(made.headers[.location])
             #expect(place == "\(Self.path)/\(made.json["id"].string ?? "")")
             let donation = try await client.send(.get, "/v1/donations/\(made.json["donationId"].string ?? "")").json
-            #expect(donation["recurringGiftId"] == made.json["id"] && donation["status"].string == "succeeded")
+            #expect(donation["recurringGiftId"] == made.json["id"])
+            #expect(donation["status"].string == "succeeded")
             let seen = try await client.send(.get, place)
             #expect(seen.json == made.json)
             let list = try await client.send(.get, "/v1/users/me/recurring-gifts").json["items"].array
@@ -44,7 +47,8 @@ import Testing
             let pause = #"{"status": "paused"}"#
             try await expectEqual(client.send(.patch, place, body: pause).status, 428)
             let paused = try await client.send(.patch, place, tag, body: pause)
-            #expect(paused.json["status"].string == "paused" && paused.json["nextAt"].string == nil)
+            #expect(paused.json["status"].string == "paused")
+            #expect(paused.json["nextAt"].string == nil)
             #expect(paused.json["pausedBecause"].string == "donor")
             try await expectEqual(client.send(.patch, place, tag, body: pause).status, 412)
             let next: HTTPFields = [.ifMatch: paused.headers[.eTag] ?? ""]
@@ -69,7 +73,8 @@ import Testing
                     key: "r",
                     body: Self.body(event, Self.card("tok_declined"))
                 )
-                #expect(answer.status == 402 && answer.code == "payment-declined")
+                #expect(answer.status == 402)
+                #expect(answer.code == "payment-declined")
             }
             try await expectEqual(client.send(.get, "/v1/users/me/recurring-gifts").json["items"].array, [])
         }
@@ -82,7 +87,8 @@ import Testing
             let event = try await client.event()
             let body = Self.body(event, Self.card(token))
             let made = try await client.send(.post, Self.path, key: "r", body: body)
-            #expect(made.status == 202 && made.json["status"].string == "processing")
+            #expect(made.status == 202)
+            #expect(made.json["status"].string == "processing")
             #expect(made.json["nextAt"].string == nil)
             let place = try #require(made.headers[.location])
             try await expectEqual(client.send(.get, place).json["status"].string, "processing")
@@ -115,7 +121,8 @@ import Testing
             let place = try #require(made.headers[.location])
             let seen = try await client.send(.get, place)
             let answer = try await client.send(.patch, place, [.ifMatch: seen.headers[.eTag] ?? ""], body: change)
-            #expect(answer.status == 422 && answer.json["errors"].array?.first?["pointer"].string == pointer)
+            #expect(answer.status == 422)
+            #expect(answer.json["errors"].array?.first?["pointer"].string == pointer)
             try await expectEqual(client.send(.get, place).json, seen.json)
         }
     }

@@ -35,7 +35,8 @@ import Testing
             // A poll that the settlement had not cancelled would be due by then.
             model.advance(by: .seconds(61))
             let mails = try await scene.mails(to: address)
-            #expect(mails.count == 1 && mails.allSatisfy { $0.contains("application/pdf") })
+            #expect(mails.count == 1)
+            #expect(mails.allSatisfy { $0.contains("application/pdf") })
         }
         #expect(scene.world.calls.dropFirst(calls) == [.checkout, .settlement])
         return [form, payment, records, mail]

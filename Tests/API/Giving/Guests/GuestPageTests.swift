@@ -49,7 +49,8 @@ import Testing
             let browser = Browser(scene.client.client)
             let form = try await browser.open("/causes/\(scene.event)").form()
             let wrong = try await browser.send(form, Self.typed(["email": "vera@", "amount": "40"]))
-            #expect(wrong.status == 422 && wrong.html.matches(of: #/aria-invalid="true"/#).count == 1)
+            #expect(wrong.status == 422)
+            #expect(wrong.html.matches(of: #/aria-invalid="true"/#).count == 1)
             try expectEqual(wrong.form().fields["name"], "Vera Verity")
             expect(try await browser.send(form, ["sign-in": "1"]).address.hasPrefix("/sign-in?next="))
         }
@@ -127,7 +128,8 @@ import Testing
             // A mail filter opens it first.
             let filtered = try await Browser(scene.client.client).open(path).form()
             let gifts = try await browser.send(browser.open(path).form())
-            #expect(gifts.address == "/me/gifts" && gifts.text.contains("A well"), "\(gifts.text)")
+            #expect(gifts.address == "/me/gifts", "\(gifts.text)")
+            #expect(gifts.text.contains("A well"), "\(gifts.text)")
             try await expectEqual(Browser(scene.client.client).send(filtered).status, 410)
             expect(try await browser.open("/me/tickets").text.contains("Seat"))
             try await expectEqual(browser.open("/me/wallet").address, "/guest")
@@ -177,7 +179,8 @@ import Testing
             // The first response is lost.
             _ = try await Browser(scene.client.client).send(form, Self.typed(["own": "17"]))
             let limited = try await browser.send(form, Self.typed(["own": "17"]))
-            #expect(limited.status == 429 && limited.headers[.retryAfter] == "60")
+            #expect(limited.status == 429)
+            #expect(limited.headers[.retryAfter] == "60")
             #expect(limited.text.contains("from your network. Please wait 60 seconds"), "\(limited.text)")
             scene.server.advance(seconds: 60)
             expect(try await browser.send(limited.form()).text.contains("$17 for A well"))

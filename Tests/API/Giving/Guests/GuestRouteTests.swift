@@ -132,7 +132,8 @@ import Testing
                 if case .refund(let refund) = event.object { try await platform.refunds.heard(ofRefund: refund.id) }
             }
             let owed = try await scene.send(.get, "/v1/guest-liabilities", admin).json["items"].array ?? []
-            #expect(owed.map { $0["amount"].int } == [4_000] && owed.first?["email"].string == GuestScene.address)
+            #expect(owed.map { $0["amount"].int } == [4_000])
+            #expect(owed.first?["email"].string == GuestScene.address)
             expect(try await scene.mails().contains { $0.contains("We still owe you") })
 
             let repay = "/v1/guest-liabilities/\(gift.donor)/repayments"
@@ -169,7 +170,8 @@ import Testing
             try await scene.runJobs()
 
             let gift = try await scene.donation(ids["donation"] ?? "")
-            #expect(gift.guest == nil && gift.message == nil)
+            #expect(gift.guest == nil)
+            #expect(gift.message == nil)
             try await expectEqual(scene.send(.get, "/v1/donations/\(gift.id)", visit).status, 401)
             try await expectEqual(scene.open(link).status, 410)
             let again = try await scene.donation(scene.make("/v1/donations", scene.gift(), scene.visit()))

@@ -131,7 +131,8 @@ import Testing
             }
             var answers: [APIResponse] = []
             for _ in 0..<15 { answers.append(try await hold(scene.visit())) }
-            #expect(answers.count { $0.status == 201 } == 7 && answers.last?.code == "too-many-unconfirmed")
+            #expect(answers.count { $0.status == 201 } == 7)
+            #expect(answers.last?.code == "too-many-unconfirmed")
 
             let first = try #require(answers[0].json["id"].string)
             let link = try await scene.token(of: scene.link(to: first))

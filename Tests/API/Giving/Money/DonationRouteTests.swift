@@ -13,7 +13,8 @@ import Testing
             let (a, b) = (try await client.event(), try await client.event())
             _ = try await client.topUp(1_000, key: "a")
             let given = try await client.give([(a, 300), (b, 200)], key: "g", more: #", "message": "Good luck""#)
-            #expect(given.status == 201 && given.json["status"].string == "succeeded")
+            #expect(given.status == 201)
+            #expect(given.json["status"].string == "succeeded")
             let id = try #require(given.json["id"].string)
             #expect(given.headers[.location] == "/v1/donations/\(id)")
             let transactions = try #require(given.json["transactions"].array)
@@ -23,16 +24,20 @@ import Testing
             #expect(seen["transactions"] == given.json["transactions"])
             let transaction = try #require(transactions[0]["id"].string)
             let one = try await client.send(.get, "/v1/transactions/\(transaction)").json
-            #expect(one["amount"].int == 300 && one["eventId"].string == a && one["donationId"].string == id)
+            #expect(one["amount"].int == 300)
+            #expect(one["eventId"].string == a)
+            #expect(one["donationId"].string == id)
             let own = try await client.send(.get, "/v1/users/me/donations").json
             #expect(own["items"].array?.map { $0["id"].string } == [id])
             let totals = try await client.send(.get, "/v1/events/\(a)/totals", as: nil).json
-            #expect(totals["raised"]["amount"].int == 300 && totals["raised"]["currency"].string == "USD")
+            #expect(totals["raised"]["amount"].int == 300)
+            #expect(totals["raised"]["currency"].string == "USD")
             #expect(totals["count"].int == 1)
             let wallet = try await client.send(.get, "/v1/wallet").json
             #expect(wallet["balances"].array?.first?["amount"].int == 500)
             let report = try await client.send(.post, "/v1/verify", as: .admin).json
-            #expect(report["holds"] == .bool(true) && report["counts"]["transfers"].int == 3)
+            #expect(report["holds"] == .bool(true))
+            #expect(report["counts"]["transfers"].int == 3)
         }
     }
 
@@ -42,7 +47,8 @@ import Testing
             _ = try await client.topUp(10, key: "a")
             let first = try await client.give([(event, 4)], key: "g")
             let again = try await client.give([(event, 4)], key: "g")
-            #expect(again.bytes == first.bytes && again.status == 201)
+            #expect(again.bytes == first.bytes)
+            #expect(again.status == 201)
             #expect(again.headers[.idempotentReplayed] == "true")
             try await expectEqual(client.give([(event, 5)], key: "g").status, 422)
             try await expectEqual(client.send(.get, "/v1/events/\(event)/totals").json["count"].int, 1)
@@ -55,10 +61,13 @@ import Testing
             try await expectEqual(client.send(.post, "/v1/events/\(closed)/close", as: .organizer).status, 200)
             for (event, code) in [(open, "insufficient-funds"), (closed, "event-closed")] {
                 let first = try await client.give([(event, 4)], key: code)
-                #expect(first.status == 409 && first.code == code)
+                #expect(first.status == 409)
+                #expect(first.code == code)
                 #expect(first.headers[.idempotentReplayed] == nil)
                 let again = try await client.give([(event, 4)], key: code)
-                #expect(again.status == 409 && again.code == code && again.headers[.idempotentReplayed] == "true")
+                #expect(again.status == 409)
+                #expect(again.code == code)
+                #expect(again.headers[.idempotentReplayed] == "true")
             }
         }
     }
@@ -144,7 +153,8 @@ import Testing
             let before = server.model.contents
             for (body, pointer) in bad {
                 let answer = try await client.send(.post, "/v1/donations", key: "g", body: body)
-                #expect(answer.status == 422 && answer.code == "invalid", "\(body)")
+                #expect(answer.status == 422, "\(body)")
+                #expect(answer.code == "invalid", "\(body)")
                 #expect(answer.json["errors"].array?.first?["pointer"].string == pointer, "\(body)")
             }
             #expect(server.model.contents == before)
@@ -159,13 +169,15 @@ import Testing
             _ = try await client.topUp(10, key: "a")
             server.model.failures = FailureOdds(unknownWithoutEffect: 1_000)
             let lost = try await client.give([(event, 4)], key: "g")
-            #expect(lost.status == 504 && lost.code == "outcome-unknown")
+            #expect(lost.status == 504)
+            #expect(lost.code == "outcome-unknown")
             let location = try #require(lost.headers[.location])
             server.model.failures = .none
             try await expectEqual(client.send(.get, location).json["status"].string, "absent")
             let given = try await client.give([(event, 4)], key: "g")
             let outcome = try await client.send(.get, location).json
-            #expect(outcome["status"].string == "completed" && outcome["response"]["status"].int == 201)
+            #expect(outcome["status"].string == "completed")
+            #expect(outcome["response"]["status"].int == 201)
             #expect(outcome["response"]["body"] == given.json)
             #expect(outcome["response"]["location"].string == given.headers[.location])
             try await expectEqual(client.send(.get, location, as: .stranger).json["status"].string, "absent")
@@ -181,7 +193,9 @@ import Testing
             let event = try await client.event()
             server.model.failures = FailureOdds(noLeader: 1_000)
             let answer = try await client.give([(event, 4)], key: "g")
-            #expect(answer.status == 503 && answer.code == "no-leader" && answer.headers[.retryAfter] != nil)
+            #expect(answer.status == 503)
+            #expect(answer.code == "no-leader")
+            #expect(answer.headers[.retryAfter] != nil)
         }
     }
 
@@ -195,13 +209,16 @@ import Testing
             let transaction = try #require(given.json["transactions"].array?.first?["id"].string)
             for person in [.stranger, .donor, .organizer] as [MoneyServer.Person] {
                 let list = try await client.send(.get, "/v1/events/\(event)/donations", as: person)
-                #expect(list.status == 200 && list.json["items"].array?.count == 1)
+                #expect(list.status == 200)
+                #expect(list.json["items"].array?.count == 1)
                 #expect(!list.text.contains("userId") && !list.text.contains("donationId"))
                 #expect(list.text.contains("Hello") == (person == .organizer))
             }
             for person in [.organizer, .admin] as [MoneyServer.Person] {
                 let seen = try await client.send(.get, "/v1/transactions/\(transaction)", as: person)
-                #expect(seen.status == 200 && !seen.text.contains("userId") && !seen.text.contains("donationId"))
+                #expect(seen.status == 200)
+                #expect(!seen.text.contains("userId"))
+                #expect(!seen.text.contains("donationId"))
             }
         }
     }
@@ -213,7 +230,8 @@ import Testing
             _ = try await client.give([(event, 1)], key: "g")
             for person in [.stranger, .donor] as [MoneyServer.Person] {
                 let list = try await client.send(.get, "/v1/events/\(event)/donations", as: person)
-                #expect(list.json["items"].array?.count == 1 && !list.text.contains("userId"))
+                #expect(list.json["items"].array?.count == 1)
+                #expect(!list.text.contains("userId"))
             }
             let list = try await client.send(.get, "/v1/events/\(event)/donations", as: .organizer).json
             #expect(list["items"].array?.first?["userId"].string == "7")
@@ -254,7 +272,8 @@ import Testing
             ]
             for (method, uri) in guarded {
                 let answer = try await client.send(method, uri, as: nil, key: "k", body: "{}")
-                #expect(answer.status == 401 && answer.code == "unauthenticated", "\(method) \(uri)")
+                #expect(answer.status == 401, "\(method) \(uri)")
+                #expect(answer.code == "unauthenticated", "\(method) \(uri)")
                 let forged = try await client.send(
                     method,
                     uri,
@@ -282,7 +301,8 @@ import Testing
             let then = try #require(try await client.send(.get, "/v1/events/\(event)/totals").json["at"].string)
             _ = try await client.give([(event, 2)], key: "2")
             let past = try await client.send(.get, "/v1/events/\(event)/totals?at=\(then)").json
-            #expect(past["raised"]["amount"].int == 1 && past["at"].string == then)
+            #expect(past["raised"]["amount"].int == 1)
+            #expect(past["at"].string == then)
             try await expectEqual(client.send(.get, "/v1/events/\(event)/totals").json["raised"]["amount"].int, 3)
             let history = try await client.send(.get, "/v1/users/me/donations?at=\(then)").json
             #expect(history["items"].array?.count == 1)

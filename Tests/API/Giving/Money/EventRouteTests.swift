@@ -23,8 +23,10 @@ import Testing
             let read = try await client.send(.get, "/v1/events/\(id)", as: nil)
             #expect(read.headers[.eTag] == tag)
             #expect(read.json["startsAt"].string == "2027-05-01T07:00:00.000Z")
-            #expect(read.json["goal"]["amount"].int == 500_000 && read.json["capacity"].int == 300)
-            #expect(read.json["status"].string == "open" && read.json["createdAt"].string != nil)
+            #expect(read.json["goal"]["amount"].int == 500_000)
+            #expect(read.json["capacity"].int == 300)
+            #expect(read.json["status"].string == "open")
+            #expect(read.json["createdAt"].string != nil)
             try await expectEqual(client.send(.get, "/v1/events/\(id)", as: nil, [.ifNoneMatch: tag]).status, 304)
             let changed = try await client.send(
                 .patch,
@@ -33,11 +35,14 @@ import Testing
                 [.ifMatch: tag],
                 body: #"{"name": "Walk for the well", "capacity": null, "goal": 7}"#
             )
-            #expect(changed.status == 200 && changed.json["name"].string == "Walk for the well")
-            #expect(changed.json["capacity"] == .null && changed.json["goal"]["amount"].int == 7)
+            #expect(changed.status == 200)
+            #expect(changed.json["name"].string == "Walk for the well")
+            #expect(changed.json["capacity"] == .null)
+            #expect(changed.json["goal"]["amount"].int == 7)
             #expect(changed.json["location"].string == "Berlin")
             let again = try await client.send(.get, "/v1/events/\(id)", as: nil)
-            #expect(again.headers[.eTag] == changed.headers[.eTag] && again.json == changed.json)
+            #expect(again.headers[.eTag] == changed.headers[.eTag])
+            #expect(again.json == changed.json)
         }
     }
 
@@ -46,7 +51,8 @@ import Testing
             let id = try await client.event()
             let body = #"{"name": "Other"}"#
             let unnamed = try await client.send(.patch, "/v1/events/\(id)", as: .organizer, body: body)
-            #expect(unnamed.status == 428 && unnamed.code == "precondition-required")
+            #expect(unnamed.status == 428)
+            #expect(unnamed.code == "precondition-required")
             for tag in ["\"1\"", "W/\"1\"", "\"x\""] {
                 let stale = try await client.send(
                     .patch,
@@ -55,7 +61,8 @@ import Testing
                     [.ifMatch: tag],
                     body: body
                 )
-                #expect(stale.status == 412 && stale.code == "precondition-failed", "\(tag)")
+                #expect(stale.status == 412, "\(tag)")
+                #expect(stale.code == "precondition-failed", "\(tag)")
             }
         }
     }
@@ -81,13 +88,15 @@ import Testing
             let id = try await client.event()
             let closed = try await client.send(.post, "/v1/events/\(id)/close", as: .organizer)
             #expect(closed.json["status"].string == "closed")
-            #expect(closed.headers[.eTag] == (try await client.send(.get, "/v1/events/\(id)").headers[.eTag]))
+            expectEqual(closed.headers[.eTag], (try await client.send(.get, "/v1/events/\(id)").headers[.eTag]))
             let again = try await client.send(.post, "/v1/events/\(id)/close", as: .organizer)
-            #expect(again.status == 409 && again.code == "illegal-transition")
+            #expect(again.status == 409)
+            #expect(again.code == "illegal-transition")
             #expect(again.json["possible"] == .array([.string("cancelled")]))
             try await expectEqual(client.send(.post, "/v1/events/\(id)/cancel", as: .organizer).status, 200)
             let end = try await client.send(.post, "/v1/events/\(id)/close", as: .organizer)
-            #expect(end.status == 409 && end.json["possible"] == .array([]))
+            #expect(end.status == 409)
+            #expect(end.json["possible"] == .array([]))
         }
     }
 
@@ -96,16 +105,18 @@ import Testing
             let body = #"{"name": "A", "currency": "USD"}"#
             let first = try await client.send(.post, "/v1/events", as: .organizer, key: "e", body: body)
             let again = try await client.send(.post, "/v1/events", as: .organizer, key: "e", body: body)
-            #expect(again.bytes == first.bytes && again.headers[.idempotentReplayed] == "true")
+            #expect(again.bytes == first.bytes)
+            #expect(again.headers[.idempotentReplayed] == "true")
             #expect(again.headers[.eTag] == first.headers[.eTag])
             let id = try #require(first.json["id"].string)
             var tags: Set<String?> = []
             for isReplay in [nil, "true"] {
                 let closed = try await client.send(.post, "/v1/events/\(id)/close", as: .organizer, key: "c")
-                #expect(closed.status == 200 && closed.headers[.idempotentReplayed] == isReplay)
+                #expect(closed.status == 200)
+                #expect(closed.headers[.idempotentReplayed] == isReplay)
                 tags.insert(closed.headers[.eTag])
             }
-            #expect(tags == [try await client.send(.get, "/v1/events/\(id)").headers[.eTag]])
+            expectEqual(tags, [try await client.send(.get, "/v1/events/\(id)").headers[.eTag]])
         }
     }
 
@@ -136,7 +147,8 @@ import Testing
         try await server.test { client async throws in
             for key in [nil, "e"] {
                 let answer = try await client.send(.post, "/v1/events", as: .organizer, key: key, body: body)
-                #expect(answer.status == 422 && answer.json["errors"].array?.first?["pointer"].string == pointer)
+                #expect(answer.status == 422)
+                #expect(answer.json["errors"].array?.first?["pointer"].string == pointer)
             }
         }
         #expect(server.model.contents.isEmpty)
@@ -183,12 +195,14 @@ import Testing
             var pages = 0
             while let uri = path {
                 let page = try await client.send(.get, uri, as: nil)
-                #expect(page.status == 200 && page.bytes.count < 1_100_000)
+                #expect(page.status == 200)
+                #expect(page.bytes.count < 1_100_000)
                 seen += page.json["items"].array?.compactMap { $0["id"].string } ?? []
                 path = page.json["nextCursor"].string.map { "/v1/events?limit=1000&cursor=\($0)" }
                 pages += 1
             }
-            #expect(pages == 2 && seen == made.reversed())
+            #expect(pages == 2)
+            #expect(seen == made.reversed())
         }
     }
 
@@ -197,10 +211,13 @@ import Testing
         try await MoneyServer(heldBytesLimit: 50_000).test { client async throws in
             for _ in 0..<3 { _ = try await client.largeEvent() }
             let refused = try await client.send(.get, "/v1/events", as: nil)
-            #expect(refused.status == 503 && refused.code == "overloaded" && refused.headers[.retryAfter] == "1")
+            #expect(refused.status == 503)
+            #expect(refused.code == "overloaded")
+            #expect(refused.headers[.retryAfter] == "1")
             for limit in [1, 2, 1, 2] {
                 let page = try await client.send(.get, "/v1/events?limit=\(limit)", as: nil)
-                #expect(page.status == 200 && page.json["items"].array?.count == limit)
+                #expect(page.status == 200)
+                #expect(page.json["items"].array?.count == limit)
             }
         }
     }

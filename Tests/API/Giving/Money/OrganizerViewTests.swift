@@ -1,4 +1,5 @@
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -21,7 +22,7 @@ import Testing
             let organization = try #require(made["id"].string)
             let members = "/v1/organizations/\(organization)/members/"
             let role = #"{"role": "manager"}"#
-            #expect(try await client.send(.put, members + manager.id, as: owner, body: role).status == 200)
+            try await expectEqual(client.send(.put, members + manager.id, as: owner, body: role).status, 200)
             let draft = #"{"name": "Well", "currency": "USD", "organizationId": "\#(organization)"}"#
             let event = try #require(try await post("/v1/events", as: manager, draft)["id"].string)
             let topUp = #"{"amount": 10, "currency": "USD", "source": "tok_ok"}"#
@@ -44,8 +45,8 @@ import Testing
             try await expect(successor, sees: false)
             let totals = try await client.send(.get, "/v1/events/\(event)/totals", as: donor)
             let then = "?at=" + (try #require(totals.json["at"].string))
-            #expect(try await client.send(.delete, members + manager.id, as: owner).status == 204)
-            #expect(try await client.send(.put, members + successor.id, as: owner, body: role).status == 200)
+            try await expectEqual(client.send(.delete, members + manager.id, as: owner).status, 204)
+            try await expectEqual(client.send(.put, members + successor.id, as: owner, body: role).status, 200)
             try await expect(manager, sees: false)
             try await expect(successor, sees: true)
             // Historical reads use current permissions.

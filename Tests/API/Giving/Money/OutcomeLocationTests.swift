@@ -49,7 +49,8 @@ import Testing
                     server.backend.failures = FailureOdds(unknownWithoutEffect: 1_000)
                     let answer = try await client.send(method, uri, headers, body: body)
                     server.backend.failures = .none
-                    #expect(answer.status == 504 && answer.code == "outcome-unknown", "\(method) \(uri)")
+                    #expect(answer.status == 504, "\(method) \(uri)")
+                    #expect(answer.code == "outcome-unknown", "\(method) \(uri)")
                     let location = try #require(answer.headers[.location])
                     try await expectEqual(client.send(.get, location, as: user).status, 200, "\(uri): \(location)")
                     #expect(
@@ -74,7 +75,8 @@ import Testing
                 server.backend.failures = FailureOdds(unknownWithEffect: 1_000)
                 let answer = try await client.send(.delete, "\(members)/\(guest.id)", as: user)
                 server.backend.failures = .none
-                #expect(answer.status == 504 && answer.headers[.location] == place)
+                #expect(answer.status == 504)
+                #expect(answer.headers[.location] == place)
                 try await expectEqual(client.send(.get, place, as: user).status, 200)
             }
         }
@@ -88,7 +90,8 @@ import Testing
             for uri in ["/v1/wallet/top-ups/", "/v1//wallet/top-ups", "/v1/wallet/top-ups?x=1"] {
                 let again = try await client.send(.post, uri, key: "a", body: body)
                 guard again.status != 404 else { continue }
-                #expect(again.bytes == first.bytes && again.headers[.idempotentReplayed] == "true", "\(uri)")
+                #expect(again.bytes == first.bytes, "\(uri)")
+                #expect(again.headers[.idempotentReplayed] == "true", "\(uri)")
             }
         }
     }
@@ -102,7 +105,8 @@ import Testing
                 return try await client.send(.get, "/v1/outcomes/" + address)
             }
             let answer = try await lookUp(routeBytes)
-            #expect(answer.status == 404 && answer.code == "not-found")
+            #expect(answer.status == 404)
+            #expect(answer.code == "not-found")
             // A token that could have been issued is looked up.
             try await expectEqual(lookUp(100).json["status"].string, "absent")
         }

@@ -36,7 +36,8 @@ import Testing
         let found = PlainGift.read(body.span)
         let plain = try #require(found)
         let full = try #require(Self.inFull(body))
-        #expect(Self.isSame(plain.request, full.request) && plain.digest == full.digest)
+        #expect(Self.isSame(plain.request, full.request))
+        #expect(plain.digest == full.digest)
     }
 
     private static let members = [

@@ -44,7 +44,8 @@ import Testing
         }
         try await expectEqual(first.raised.amount, 1)
         let all = reads.withLockedValue { $0 }
-        #expect(all.first == [EventID(1)] && all.count < 5)
+        #expect(all.first == [EventID(1)])
+        #expect(all.count < 5)
     }
 
     @Test func aFailedReadDoesNotBlockLaterOnes() async throws {

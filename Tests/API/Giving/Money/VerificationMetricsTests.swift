@@ -28,8 +28,8 @@ import Testing
             }
             let broken = try await client.send(.post, "/v1/verify", as: .admin).json
             #expect(broken["holds"] == .bool(false))
-            expect(try #require(try await measure("breaches")) > 0)
-            expect(try #require(try await measure("timestamp_seconds")) >= first)
+            try expectComparison(#require(try await measure("breaches")), >, 0)
+            try expectComparison(#require(try await measure("timestamp_seconds")), >=, first)
         }
     }
 }

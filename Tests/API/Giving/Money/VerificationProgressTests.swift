@@ -11,7 +11,8 @@ import Testing
     private static let headers: HTTPFields = [.accept: "Application/JSONL ;q=1, */*"]
 
     private func lines(of answer: APIResponse) -> [ReadJSON] {
-        #expect(answer.status == 200 && answer.headers[.contentType] == "application/jsonl")
+        #expect(answer.status == 200)
+        #expect(answer.headers[.contentType] == "application/jsonl")
         #expect(answer.text.hasPrefix(#"{"progress":{"pass":1,"keys":0,"percent":0,"breachCount":0}}"# + "\n"))
         #expect(answer.text.hasSuffix("\n"))
         return answer.bytes.split(separator: UInt8(ascii: "\n")).map { ReadJSON(Array($0)) }

@@ -12,15 +12,18 @@ import Testing
     @Test func aTopUpAppearsInTheWallet() async throws {
         try await MoneyServer().test { client async throws in
             let empty = try await client.send(.get, "/v1/wallet")
-            #expect(empty.status == 200 && empty.text == #"{"balances":[]}"#)
+            #expect(empty.status == 200)
+            #expect(empty.text == #"{"balances":[]}"#)
             let topUp = try await client.topUp(1_250, key: "a")
             #expect(topUp.status == 201)
             #expect(topUp.json["status"].string == "succeeded")
-            #expect(topUp.json["amount"].int == 1_250 && topUp.json["currency"].string == "USD")
+            #expect(topUp.json["amount"].int == 1_250)
+            #expect(topUp.json["currency"].string == "USD")
             let id = try #require(topUp.json["id"].string)
             #expect(topUp.headers[.location] == "/v1/wallet/top-ups/\(id)")
             let seen = try await client.send(.get, "/v1/wallet/top-ups/\(id)")
-            #expect(seen.status == 200 && seen.json == topUp.json)
+            #expect(seen.status == 200)
+            #expect(seen.json == topUp.json)
             let wallet = try await client.send(.get, "/v1/wallet")
             #expect(wallet.json["balances"].array?.first?["amount"].int == 1_250)
             let entries = try await client.send(.get, "/v1/wallet/entries")
@@ -34,7 +37,8 @@ import Testing
             let first = try await client.topUp(5, key: "a")
             #expect(first.headers[.idempotentReplayed] == nil)
             let again = try await client.topUp(5, key: "a")
-            #expect(again.status == 201 && again.bytes == first.bytes)
+            #expect(again.status == 201)
+            #expect(again.bytes == first.bytes)
             #expect(again.headers[.idempotentReplayed] == "true")
             #expect(again.headers[.location] == first.headers[.location])
             // An equivalent encoding counts as the same body.
@@ -53,9 +57,11 @@ import Testing
     @Test func aDeclineIsReplayed() async throws {
         try await MoneyServer().test { client async throws in
             let first = try await client.topUp(5, "tok_declined", key: "a")
-            #expect(first.status == 402 && first.code == "payment-declined")
+            #expect(first.status == 402)
+            #expect(first.code == "payment-declined")
             let again = try await client.topUp(5, "tok_declined", key: "a")
-            #expect(again.status == 402 && again.headers[.idempotentReplayed] == "true")
+            #expect(again.status == 402)
+            #expect(again.headers[.idempotentReplayed] == "true")
             try await expectEqual(client.send(.get, "/v1/wallet").text, #"{"balances":[]}"#)
         }
     }
@@ -65,7 +71,8 @@ import Testing
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let first = try await client.topUp(5, source, key: "a")
-            #expect(first.status == 202 && first.json["status"].string == "processing")
+            #expect(first.status == 202)
+            #expect(first.json["status"].string == "processing")
             let location = try #require(first.headers[.location])
             server.model.advance(by: .seconds(5))
             try await expectEqual(client.send(.get, location).json["status"].string, "succeeded")
@@ -116,7 +123,8 @@ import Testing
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let answer = try await client.send(.post, "/v1/wallet/top-ups", key: "a", body: body)
-            #expect(answer.status == 400 && answer.code == "malformed-json")
+            #expect(answer.status == 400)
+            #expect(answer.code == "malformed-json")
         }
         #expect(server.model.contents.isEmpty)
     }

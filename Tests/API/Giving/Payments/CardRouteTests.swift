@@ -20,10 +20,12 @@ import Testing
         try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
             let event = try await client.event()
             let given = try await client.send(.post, "/v1/donations", key: "g", body: Self.body(event, 500, "tok_ok"))
-            #expect(given.status == 201 && given.json["status"].string == "succeeded")
+            #expect(given.status == 201)
+            #expect(given.json["status"].string == "succeeded")
             let payment = try #require(given.json["paymentId"].string)
             let seen = try await client.send(.get, "/v1/payments/\(payment)")
-            #expect(seen.json["status"].string == "succeeded" && seen.json["refunded"].int == 0)
+            #expect(seen.json["status"].string == "succeeded")
+            #expect(seen.json["refunded"].int == 0)
             #expect(seen.json["purpose"]["type"].string == "donation")
             #expect(seen.json["purpose"]["id"] == given.json["id"])
             let list = try await client.send(.get, "/v1/users/me/payments").json["items"].array
@@ -41,14 +43,16 @@ import Testing
             let event = try await client.event()
             let body = Self.body(event, 500, "tok_late")
             let given = try await client.send(.post, "/v1/donations", key: "g", body: body)
-            #expect(given.status == 202 && given.json["status"].string == "processing")
+            #expect(given.status == 202)
+            #expect(given.json["status"].string == "processing")
             let location = try #require(given.headers[.location])
             try await expectEqual(client.send(.get, "/v1/events/\(event)/totals").json["raised"]["amount"].int, 0)
             server.model.advance(by: .seconds(3))
             try await expectEqual(client.send(.get, location).json["status"].string, "succeeded")
             try await expectEqual(client.send(.get, "/v1/events/\(event)/totals").json["raised"]["amount"].int, 500)
             let again = try await client.send(.post, "/v1/donations", key: "g", body: body)
-            #expect(again.status == 202 && again.bytes == given.bytes)
+            #expect(again.status == 202)
+            #expect(again.bytes == given.bytes)
         }
     }
 
@@ -58,11 +62,13 @@ import Testing
             let body = Self.body(event, 500, "tok_declined")
             for isReplay in [false, true] {
                 let answer = try await client.send(.post, "/v1/donations", key: "g", body: body)
-                #expect(answer.status == 402 && answer.code == "payment-declined")
+                #expect(answer.status == 402)
+                #expect(answer.code == "payment-declined")
                 #expect((answer.headers[.idempotentReplayed] != nil) == isReplay)
             }
             let payment = try await client.send(.get, "/v1/users/me/payments").json["items"].array?.first
-            #expect(payment?["status"].string == "declined" && payment?["reason"].string != nil)
+            #expect(payment?["status"].string == "declined")
+            #expect(payment?["reason"].string != nil)
         }
     }
 
@@ -76,7 +82,8 @@ import Testing
             #expect(given.json["nextAction"]["url"].string?.hasPrefix("https://bank.example/") == true)
             let topUp = #"{"amount": 5, "currency": "USD", "source": "tok_action", "returnUrl": "https://a.example/"}"#
             let taken = try await client.send(.post, "/v1/wallet/top-ups", key: "t", body: topUp)
-            #expect(taken.status == 202 && taken.json["nextAction"]["url"].string != nil)
+            #expect(taken.status == 202)
+            #expect(taken.json["nextAction"]["url"].string != nil)
         }
     }
 
@@ -107,7 +114,9 @@ import Testing
             let refunds = "/v1/donations/\(given["id"].string ?? "")/refunds"
             let part = #"{"allocations": [{"eventId": "\#(event)", "amount": 200}], "reason": "Rained off"}"#
             let refund = try await client.send(.post, refunds, as: .organizer, key: "r", body: part)
-            #expect(refund.status == 201 && refund.json["to"].string == "card" && refund.json["amount"].int == 200)
+            #expect(refund.status == 201)
+            #expect(refund.json["to"].string == "card")
+            #expect(refund.json["amount"].int == 200)
             try await expectEqual(client.send(.post, refunds, as: .organizer, key: "r", body: part).bytes, refund.bytes)
             let transaction = given["transactions"].array?.first?["id"].string ?? ""
             let rest = try await client.send(
@@ -117,19 +126,24 @@ import Testing
                 key: "s",
                 body: "{}"
             )
-            #expect(rest.status == 201 && rest.json["amount"].int == 300)
+            #expect(rest.status == 201)
+            #expect(rest.json["amount"].int == 300)
             let more = try await client.send(.post, refunds, as: .organizer, key: "t", body: "{}")
-            #expect(more.status == 409 && more.code == "refund-too-large")
+            #expect(more.status == 409)
+            #expect(more.code == "refund-too-large")
             try await expectEqual(client.send(.post, refunds, as: .donor, key: "t", body: "{}").status, 403)
             try await expectEqual(client.send(.post, refunds, as: .stranger, key: "t", body: "{}").status, 404)
             let list = try await client.send(.get, "/v1/events/\(event)/refunds", as: .organizer).json["items"].array
             #expect(list?.map { $0["amount"].int } == [300, 200])
             let balance = try await client.send(.get, "/v1/events/\(event)/balance", as: .organizer).json
-            #expect(balance["gifts"]["received"].int == 500 && balance["gifts"]["refunded"].int == 500)
-            #expect(balance["gifts"]["available"].int == 0 && balance["openRefunds"].int == 0)
+            #expect(balance["gifts"]["received"].int == 500)
+            #expect(balance["gifts"]["refunded"].int == 500)
+            #expect(balance["gifts"]["available"].int == 0)
+            #expect(balance["openRefunds"].int == 0)
             try await expectEqual(client.send(.get, refund.headers[.location] ?? "").json["status"].string, "succeeded")
             let seen = try await client.send(.get, "/v1/donations/\(given["id"].string ?? "")").json
-            #expect(seen["refunded"].int == 500 && seen["createdAt"].string != nil)
+            #expect(seen["refunded"].int == 500)
+            #expect(seen["createdAt"].string != nil)
             let verified = try await client.send(.post, "/v1/verify", as: .admin).json
             #expect(verified["holds"] == .bool(true), "\(verified)")
         }

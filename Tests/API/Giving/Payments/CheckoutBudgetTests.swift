@@ -21,8 +21,10 @@ import Testing
             let (browser, before) = (Browser(scene.client.client), scene.world.calls.count)
             let typed = ["name": "Vera Verity", "email": "vera@example.org", "amount": "3"]
             let waiting = try await browser.send(browser.open("/causes/\(scene.event)").form(), typed)
-            #expect(waiting.status == 200 && waiting.text.contains("You are in the queue to pay"), "\(waiting.text)")
-            #expect(waiting.text.contains("Your turn is in about 9 seconds") && Self.refresh(of: waiting) == "9")
+            #expect(waiting.status == 200, "\(waiting.text)")
+            #expect(waiting.text.contains("You are in the queue to pay"), "\(waiting.text)")
+            #expect(waiting.text.contains("Your turn is in about 9 seconds"))
+            #expect(Self.refresh(of: waiting) == "9")
             expect(try await browser.open(waiting.address).text.contains("You are in the queue to pay"))
             scene.server.backend.advance(by: .seconds(9))
             for _ in 0..<2 { #expect(Self.refresh(of: try await browser.open(waiting.address)).hasPrefix("0; url=")) }

@@ -49,11 +49,12 @@ import Testing
         try await Self.browse { scene, browser in
             let form = try await browser.open("/causes/\(scene.event)").form()
             let page = try await browser.send(form, Self.forty)
-            #expect(Self.forwarded(try await browser.send(form, Self.forty)) == Self.forwarded(page))
+            expectEqual(Self.forwarded(try await browser.send(form, Self.forty)), Self.forwarded(page))
             let open = try await Self.visit(page, .declined, scene, browser)
             #expect(open.text.contains("We have not received your payment"), "\(open.text)")
             expect(try await Self.visit(page, .ok, scene, browser).text.contains("Your $40 has arrived"))
-            #expect(scene.charges == [4_000] && scene.sessions.count == 1)
+            #expect(scene.charges == [4_000])
+            #expect(scene.sessions.count == 1)
         }
     }
 
@@ -79,7 +80,8 @@ import Testing
             let asked = try await browser.send(form, ["amount": "15", "source": "card"])
             #expect(asked.text.contains("Your earlier, unpaid gift has been cancelled"), "\(asked.text)")
             _ = try await Self.visit(browser.send(asked.form()), .ok, scene, browser)
-            #expect(scene.sessions.map(\.status) == [.expired, .complete] && scene.charges == [1_500])
+            #expect(scene.sessions.map(\.status) == [.expired, .complete])
+            #expect(scene.charges == [1_500])
         }
     }
 
@@ -91,7 +93,8 @@ import Testing
             let again = try await Self.cancel(left, browser)
             #expect(again.text.contains("One ticket is held for you"), "\(again.text)")
             let paid = try await Self.visit(browser.send(again.form(), ["source": "card"]), .ok, scene, browser)
-            #expect(paid.text.contains("You have one ticket") && scene.charges == [1_200], "\(paid.text)")
+            #expect(paid.text.contains("You have one ticket"), "\(paid.text)")
+            #expect(scene.charges == [1_200], "\(paid.text)")
         }
     }
 
@@ -134,16 +137,15 @@ import Testing
             scene.world.limits = AmountLimits(minimum: 5_000)
             for (form, fields) in forms {
                 let page = try await browser.send(form, fields)
-                #expect(page.status == 422 && page.text.contains("The minimum card payment is $50.00"), "\(page.text)")
+                #expect(page.status == 422, "\(page.text)")
+                #expect(page.text.contains("The minimum card payment is $50.00"), "\(page.text)")
             }
             scene.world.limits = nil
             scene.world.expireKey()
             for (form, fields) in forms {
                 let page = try await browser.send(form, fields)
-                #expect(
-                    page.status == 503 && page.text.contains("refuses this site's account. You have not been charged"),
-                    "\(page.text)"
-                )
+                #expect(page.status == 503, "\(page.text)")
+                #expect(page.text.contains("refuses this site's account. You have not been charged"), "\(page.text)")
             }
         }
     }

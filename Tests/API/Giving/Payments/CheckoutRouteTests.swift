@@ -14,15 +14,18 @@ import Testing
     @Test func aDonationSettlesOnlyWhenItsSessionIsPaid() async throws {
         try await CheckoutScene.run { scene in
             let given = try await scene.give(500)
-            #expect(given.status == 202 && given.json["status"].string == "processing")
+            #expect(given.status == 202)
+            #expect(given.json["status"].string == "processing")
             try await expectEqual(scene.give(500).bytes, given.bytes)
             let session = try #require(scene.sessions.first)
-            #expect(scene.sessions.count == 1 && session.intent == nil)
-            #expect(session.parameters.item == "Gift to A well" && session.parameters.submitType == "donate")
+            #expect(scene.sessions.count == 1)
+            #expect(session.intent == nil)
+            #expect(session.parameters.item == "Gift to A well")
+            #expect(session.parameters.submitType == "donate")
             #expect(session.parameters.customerEmail == "payer@example.org")
             #expect(session.parameters.metadata["payment"] == given.json["paymentId"].string)
             #expect(session.parameters.metadata["ledger"] != nil)
-            #expect(session.parameters.description?.contains(try #require(given.json["id"].string)) == true)
+            expectEqual(session.parameters.description?.contains(try #require(given.json["id"].string)), true)
             // Neither a callback nor a declined card ends it.
             try await expectEqual(scene.callBack(session), 200)
             expect(try !scene.pay(given, with: .declined))
@@ -87,7 +90,8 @@ import Testing
         try await CheckoutScene.run { scene in
             let path = try await scene.hold()
             let begun = try await scene.post(path + "/payment", #"{"source": \#(CheckoutScene.checkout)}"#)
-            #expect(begun.status == 202 && scene.sessions.first?.parameters.item == "1 ticket for A well")
+            #expect(begun.status == 202)
+            #expect(scene.sessions.first?.parameters.item == "1 ticket for A well")
             try scene.pay(begun)
             try await expectEqual(scene.get(path)["tickets"].array?.count, 1)
             #expect(scene.charges == [1_200])
@@ -121,7 +125,8 @@ import Testing
         try await CheckoutScene.run { scene in
             let topUp = #"{"amount": 700, "currency": "USD", "source": \#(source)}"#
             for answer in [try await scene.give(500, source), try await scene.post("/v1/wallet/top-ups", topUp)] {
-                #expect(answer.status == 422 && answer.json["errors"].array?.first?["pointer"].string == pointer)
+                #expect(answer.status == 422)
+                #expect(answer.json["errors"].array?.first?["pointer"].string == pointer)
             }
         }
     }

@@ -33,15 +33,20 @@ extension Platform {
             _ = try await client.give([(event, 1)], key: "g")
             try await server.platform.chargeBack(MoneyServer.Person.donor.id, at: world)
             let balance = try await client.send(.get, "/v1/wallet").json["balances"].array?.first
-            #expect(balance?["amount"].int == 0 && balance?["debt"].int == 1)
+            #expect(balance?["amount"].int == 0)
+            #expect(balance?["debt"].int == 1)
             let debt = try await client.send(.get, "/v1/debts", as: .admin).json["items"].array?.first
-            #expect(debt?["userId"].string == "7" && debt?["amount"].int == 1)
+            #expect(debt?["userId"].string == "7")
+            #expect(debt?["amount"].int == 1)
             let writeOff = "/v1/users/7/debt/write-off"
             let vague = try await client.send(.post, writeOff, as: .admin, body: #"{"reason": "Gone"}"#)
-            #expect(vague.status == 422 && vague.json["errors"].array?.first?["pointer"].string == "/currency")
+            #expect(vague.status == 422)
+            #expect(vague.json["errors"].array?.first?["pointer"].string == "/currency")
             let body = #"{"currency": "USD", "reason": "Gone"}"#
             let done = try await client.send(.post, writeOff, as: .admin, body: body)
-            #expect(done.status == 201 && done.json["amount"].int == 1 && done.json["createdBy"].string == "1")
+            #expect(done.status == 201)
+            #expect(done.json["amount"].int == 1)
+            #expect(done.json["createdBy"].string == "1")
             try await expectEqual(client.send(.get, done.headers[.location] ?? "", as: .admin).status, 200)
             try await expectEqual(client.send(.post, writeOff, as: .admin, body: body).code, "no-debt")
             try await expectEqual(client.send(.get, "/v1/debts", as: .admin).json["items"].array?.count, 0)
@@ -72,12 +77,14 @@ extension Platform {
             try await server.platform.chargeBack(MoneyServer.Person.donor.id, at: world)
             let queued = try await client.send(.get, "/v1/payouts?status=requested", as: .admin).json["items"].array?
                 .first
-            #expect(queued?["requestedBy"].string == "90" && queued?["needsOverride"] == .bool(true))
+            #expect(queued?["requestedBy"].string == "90")
+            #expect(queued?["needsOverride"] == .bool(true))
             #expect(queued?["warnings"].array?.contains { $0["code"].string == "override-needed" } == true)
             try await expectEqual(client.send(.get, payout, as: .organizer).json["warnings"].array, [])
             try await expectEqual(client.send(.post, payout + "/approve", as: .admin).code, "override-needed")
             let approved = try await client.send(.post, payout + "/approve", as: .admin, body: #"{"override": true}"#)
-            #expect(approved.json["status"].string == "approved" && approved.json["overriddenBy"].string == "1")
+            #expect(approved.json["status"].string == "approved")
+            #expect(approved.json["overriddenBy"].string == "1")
             try await expectEqual(client.send(.get, "/v1/payouts?status=requested", as: .admin).json["items"].array, [])
             let paid = try await client.send(.post, payout + "/pay", as: .admin, body: #"{"bankReference": "B-1"}"#)
             #expect(paid.json["status"].string == "paid")
@@ -128,14 +135,16 @@ extension Platform {
                 form,
                 ["amount": "12", "from": "sales", "bankAccount": "DE02120300000000202015"]
             )
-            #expect(mistyped.status == 422 && mistyped.text.contains("This IBAN has a typing error."))
+            #expect(mistyped.status == 422)
+            #expect(mistyped.text.contains("This IBAN has a typing error."))
             let asked = try await scene.send(
                 form,
                 ["amount": "12", "from": "sales", "bankAccount": "de02120300000000202051"]
             )
             #expect(asked.text.contains("DE02 1203 0000 0000 2020 51"), "\(asked.text)")
             let queued = try #require(try await client.send(.get, "/v1/payouts").json["items"].array?.first)
-            #expect(queued["requestedByName"].string == "organizer" && queued["eventName"].string == "Run")
+            #expect(queued["requestedByName"].string == "organizer")
+            #expect(queued["eventName"].string == "Run")
             let payout = "/v1/payouts/\(queued["id"].string ?? "")"
             try await expectEqual(client.send(.post, payout + "/approve").status, 200)
             try await expectEqual(client.send(.post, payout + "/pay", body: #"{"bankReference": "B-1"}"#).status, 200)

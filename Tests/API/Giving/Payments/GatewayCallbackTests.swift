@@ -65,7 +65,8 @@ import Testing
             for var headers in forged {
                 headers[.contentType] = "application/json"
                 let answer = try await client.send(.post, "/v1/gateway/callbacks", as: nil, headers, body: body)
-                #expect(answer.status == 400 && answer.code == "bad-signature", "\(headers)")
+                #expect(answer.status == 400, "\(headers)")
+                #expect(answer.code == "bad-signature", "\(headers)")
             }
             #expect(server.model.contents == before)
             // One of several signatures is enough: the gateway signs with an old and a new secret for a while.

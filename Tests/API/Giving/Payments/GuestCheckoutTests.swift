@@ -15,7 +15,9 @@ import Testing
             let body = scene.gift(500, CheckoutScene.checkout, more: #", "interval": "monthly""#)
             _ = try await scene.send(.post, "/v1/recurring-gifts", token, body)
             let page = try #require(scene.world.sessions().first).parameters
-            #expect(page.item == item && page.locale == language && page.statementSuffix == "A well")
+            #expect(page.item == item)
+            #expect(page.locale == language)
+            #expect(page.statementSuffix == "A well")
         }
     }
 
@@ -27,7 +29,8 @@ import Testing
             let sent = try await browser.send(form, typed)
             if buysTickets { _ = try await browser.send(sent.form()) }
             let page = try await scene.payByCard(Browser(scene.client.client))
-            #expect(page.status == 200 && page.text.contains("Your receipt comes by email"), "\(page.text)")
+            #expect(page.status == 200, "\(page.text)")
+            #expect(page.text.contains("Your receipt comes by email"), "\(page.text)")
             #expect(!page.html.contains("Vera") && !page.html.contains("A well"))
         }
     }

@@ -27,7 +27,8 @@ import Testing
             scene.server.backend.advance(by: .seconds(121))
             try await expectEqual(scene.send(.delete, erase, admin).status, 204)
             let kept = try await scene.send(.get, payout, admin).json
-            #expect(kept["requestedByName"].string == "olga" && kept["bankAccount"].string == "DE02 1203")
+            #expect(kept["requestedByName"].string == "olga")
+            #expect(kept["bankAccount"].string == "DE02 1203")
         }
     }
 

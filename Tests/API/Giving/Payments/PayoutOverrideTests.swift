@@ -65,10 +65,12 @@ import Testing
             let warnings = try await client.send(.get, uri).json["warnings"].array ?? []
             let warning = try #require(warnings.first { $0["code"].string == "override-needed" })
             let detail = try #require(warning["detail"].string)
-            #expect(warning["reason"].string == reason && warnings.count == 1)
+            #expect(warning["reason"].string == reason)
+            #expect(warnings.count == 1)
             try await expectEqual(world.get(uri).json["warnings"].array, [])
             let refusal = try await client.send(.post, uri + "/approve")
-            #expect(refusal.code == "override-needed" && refusal.json["detail"].string == detail)
+            #expect(refusal.code == "override-needed")
+            #expect(refusal.json["detail"].string == detail)
 
             let admin = try await client.user("carl")
             try await world.setRole("admin", of: admin)
@@ -77,7 +79,8 @@ import Testing
             #expect(page.text.contains(detail))
             try await expectEqual(browser.send(page.form(), ["step": "approve", "override": "on"]).status, 200)
             let paid = try await client.send(.post, uri + "/pay", body: #"{"bankReference": "B-1"}"#)
-            #expect(paid.json["status"].string == "paid" && paid.json["overriddenBy"].string == admin.id)
+            #expect(paid.json["status"].string == "paid")
+            #expect(paid.json["overriddenBy"].string == admin.id)
         }
     }
 }

@@ -43,7 +43,8 @@ import Testing
             try await expectEqual(scene.patch(made, #"{"amount": 30}"#).status, 422)
             try await expectEqual(scene.patch(made, #"{"allocations": [{"eventId": "5", "amount": 900}]}"#).status, 422)
             let changed = try await scene.patch(made, #"{"amount": 900}"#)
-            #expect(changed.json["amount"].int == 900 && changed.json["nextAt"] == date)
+            #expect(changed.json["amount"].int == 900)
+            #expect(changed.json["nextAt"] == date)
             try await Self.renew(scene)
             #expect(scene.charges == [500, 900])
         }
@@ -60,11 +61,13 @@ import Testing
             try await expectEqual(scene.payments().count, 2)
 
             let change = try await Self.changeCard(scene, made)
-            #expect(change.status == 202 && scene.sessions.last?.parameters.amount == nil)
+            #expect(change.status == 202)
+            #expect(scene.sessions.last?.parameters.amount == nil)
             try scene.pay(change)
             try await expectEqual(scene.callBack(try #require(scene.sessions.last)), 200)
             let listed = try await scene.get("/v1/users/me/recurring-gifts")["items"].array?.first
-            #expect(listed?["cardChange"].string == "succeeded" && listed?["status"].string == "paused")
+            #expect(listed?["cardChange"].string == "succeeded")
+            #expect(listed?["status"].string == "paused")
             try await expectEqual(scene.patch(made, #"{"status": "active"}"#).status, 200)
             try await Self.renew(scene)
             #expect(scene.charges == [500, 500])

@@ -13,7 +13,9 @@ import Testing
             let isKept = state == .paid || state == .disputeWon || state == .cancelled
             let kept: Int64 = isKept ? 4_000 : state == .partlyRefunded ? 2_500 : 0
             let toWallet: Int64 = state.endsInWallet ? 4_000 : 0
-            #expect(books.paid == 4_000 && books.kept == kept && books.toWallet == toWallet)
+            #expect(books.paid == 4_000)
+            #expect(books.kept == kept)
+            #expect(books.toWallet == toWallet)
 
             try await Self.expectDonorPages(of: gift, books, scene)
             try await scene.expectWallet(books)
@@ -143,7 +145,8 @@ import Testing
     private static func expectMails(in state: PaymentState, _ books: BookedMoney, _ scene: StatementScene) throws {
         let receipts = scene.mails("donation-receipt")
         let total = "Total: " + Dollars.short(books.paid)
-        #expect(receipts.count == 1 && receipts.allSatisfy { $0.contains(total) })
+        #expect(receipts.count == 1)
+        #expect(receipts.allSatisfy { $0.contains(total) })
         // The receipt was mailed before anything went back.
         let attached: [[Int64]] = try scene.attachedPDFs("donation-receipt").map { Dollars.figures(in: $0) }
         let expected: [[Int64]] = [[books.paid, books.paid]]
@@ -178,7 +181,8 @@ import Testing
         let mails = scene.mails("yearly-statement")
         var documents = try scene.attachedPDFs("yearly-statement")
         let count = books.kept > 0 ? 1 : 0
-        #expect(mails.count == count && documents.count == count)
+        #expect(mails.count == count)
+        #expect(documents.count == count)
         for mail in mails { Dollars.check(mail, exactly: [books.kept]) }
 
         documents.append(try await scene.pdf("/v1/users/me/statements/\(scene.organization)"))

@@ -24,7 +24,9 @@ import Testing
             let paid: Int64 = state.isFree ? 0 : 4_000
             let kept: Int64 = paid / 2 * Int64(Self.validTickets(in: state))
             let toWallet: Int64 = state.endsInWallet ? 4_000 : 0
-            #expect(books.paid == paid && books.kept == kept && books.toWallet == toWallet)
+            #expect(books.paid == paid)
+            #expect(books.kept == kept)
+            #expect(books.toWallet == toWallet)
 
             try await Self.expectBuyerPages(of: sale, in: state, books, scene)
             try await scene.expectWallet(books)

@@ -100,7 +100,8 @@ extension StatementScene {
             paid += Int64(row.array?.first?.int ?? 0)
             returned += Int64(row.array?.last?.int ?? 0)
         }
-        #expect(paid == books.paid && returned == books.returned, "\(response.text)")
+        #expect(paid == books.paid, "\(response.text)")
+        #expect(returned == books.returned, "\(response.text)")
     }
 
     /// Checks both inboxes, and that no mail of any kind has an amount that the ledger lacks.

@@ -23,10 +23,11 @@ import Testing
             let feed = try await client.send(.get, Self.path(of: url), [.authorization: ""])
             let lines = CalendarLines(feed.text)
             #expect(feed.headers[.contentType] == "text/calendar; charset=utf-8; method=PUBLISH")
-            #expect(lines.line("SUMMARY") == "SUMMARY:Board" && lines.count("ATTENDEE") == 0)
+            #expect(lines.line("SUMMARY") == "SUMMARY:Board")
+            #expect(lines.count("ATTENDEE") == 0)
             #expect(lines.line("ORGANIZER")?.hasSuffix(":mailto:gala@localhost") == true)
             _ = try await client.send(.put, world.path + "/rsvp", as: world.ada, body: #"{"answer": "rejected"}"#)
-            #expect(CalendarLines(try await client.send(.get, Self.path(of: url)).text).count("UID") == 0)
+            expectEqual(CalendarLines(try await client.send(.get, Self.path(of: url)).text).count("UID"), 0)
 
             let renewed = try await client.send(.post, Self.path, as: world.ada).json["url"].string
             try await expectEqual(client.send(.get, Self.path(of: url)).status, 404)

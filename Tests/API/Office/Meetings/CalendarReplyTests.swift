@@ -32,7 +32,8 @@ import Testing
     @Test func anotherPersonsAnswerIsOnlyAMessage() async throws {
         try await InvitationSite.test { world in
             let messages = try await world.messages(after: ["ATTENDEE;PARTSTAT=DECLINED:mailto:aide@example.org"])
-            #expect(messages.count == 1 && messages[0].contains("from aide@example.org, which is not the invited"))
+            try #require(messages.count == 1)
+            #expect(messages[0].contains("from aide@example.org, which is not the invited"))
             try await expectEqual(world.guestRecord()["answer"].string, "invited")
             let onBehalf = #"ATTENDEE;SENT-BY="mailto:aide@example.org";PARTSTAT=ACCEPTED:MAILTO:Gus@example.org"#
             try await expectEqual(world.messages(after: [onBehalf]), messages)

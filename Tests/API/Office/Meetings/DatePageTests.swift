@@ -86,7 +86,8 @@ import Testing
             let body = #"{"attendees": [{"email": "late@example.org", "name": "Late"}]}"#
             _ = try await world.client.send(.post, "/v1/meetings/\(later)/attendees", as: world.olga, body: body)
             let partial = try await guest.open(world.guestPage(of: "late@example.org") + date(2)).text
-            #expect(partial.ranges(of: "January 2090").count == 3 && !partial.contains("Salaries"), "\(partial)")
+            #expect(partial.ranges(of: "January 2090").count == 3, "\(partial)")
+            #expect(!partial.contains("Salaries"), "\(partial)")
 
             try await olga.submit(world.page + "/cancel", [:])
             try await guest.open(link + date(30)).text.expect(has: "This date is cancelled")
@@ -112,9 +113,9 @@ import Testing
             let form = try await olga.open(editor).form()
             try await olga.submit(editor, ["agenda": "The roof"])
             let conflict = try await olga.send(form, ["agenda": "The cellar"])
-            #expect(
-                conflict.status == 409 && conflict.html.contains("The roof") && conflict.html.contains("The cellar")
-            )
+            #expect(conflict.status == 409)
+            #expect(conflict.html.contains("The roof"))
+            #expect(conflict.html.contains("The cellar"))
             let text = try await olga.send(form, ["minutes": "No quorum", "step": "cancel"]).text
             text.expect(has: "This date is cancelled", "The roof", "No quorum")
         }

@@ -1,6 +1,7 @@
 import Domain
 import HTTPTypes
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import APIKit
@@ -85,7 +86,7 @@ struct InvitationSite: Sendable {
     }
 
     func change(_ body: String) async throws {
-        try #require(try await client.patchCurrent(path, body, as: olga).status == 200)
+        try await requireComparison(client.patchCurrent(path, body, as: olga).status, ==, 200)
     }
 
     /// Changes one date, after the earlier mails have left.

@@ -14,7 +14,8 @@ import Testing
         try await InvitationSite.test { world in
             let invitation = try await world.newest("invited")
             #expect(invitation.text.contains("Content-Type: text/calendar; charset=utf-8; method=REQUEST"))
-            #expect(invitation.calendar.line("SEQUENCE") == "SEQUENCE:0" && invitation.calendar.count("ATTENDEE") == 1)
+            #expect(invitation.calendar.line("SEQUENCE") == "SEQUENCE:0")
+            #expect(invitation.calendar.count("ATTENDEE") == 1)
             let adas = try await world.newest("invited", to: InvitationSite.adasAddress).calendar
             #expect(adas.line("ORGANIZER") != invitation.calendar.line("ORGANIZER"))
             #expect(adas.line("ATTENDEE")?.hasSuffix(":mailto:ada@example.org") == true)
@@ -31,7 +32,8 @@ import Testing
 
             _ = try await world.client.send(.post, world.path + "/cancel", as: world.olga)
             let cancelled = try await world.newest("cancelled").calendar
-            #expect(cancelled.line("METHOD") == "METHOD:CANCEL" && cancelled.line("SEQUENCE") == "SEQUENCE:3")
+            #expect(cancelled.line("METHOD") == "METHOD:CANCEL")
+            #expect(cancelled.line("SEQUENCE") == "SEQUENCE:3")
             #expect(cancelled.line("UID") == invitation.calendar.line("UID"))
             try await expectEqual(world.site.mails(to: Self.guest).count, 4)
             try await expectEqual(world.notices("changed", of: world.ada).count, 2)

@@ -26,9 +26,8 @@ import Testing
             let base = String(attendees.address.prefix { $0 != "?" }.dropLast("/attendees".count))
 
             let unknown = try await ada.send(attendees.form(), ["people": "Gus Grey <gus@example.org>, @nobody"])
-            #expect(
-                unknown.status == 422 && unknown.text.contains("“nobody” is neither a username nor an email address")
-            )
+            #expect(unknown.status == 422)
+            #expect(unknown.text.contains("“nobody” is neither a username nor an email address"))
             let invited = try await ada.send(unknown.form(), ["people": "Gus Grey <gus@example.org>"])
             #expect(invited.text.contains("Gus Grey gus@example.org No answer"), "\(invited.text)")
 
@@ -96,7 +95,7 @@ import Testing
         for (fields, text) in rules {
             var (form, again) = (Form(for: .nobody, fields), Form(for: .nobody))
             let rule = RecurrencePicker.read(&form, start: start, zone: zone)
-            #expect(rule == (try RecurrenceRule(parsing: text)))
+            expectEqual(rule, (try RecurrenceRule(parsing: text)))
             RecurrencePicker.suggest(rule, start: start, zone: zone, in: &again)
             #expect(RecurrencePicker.read(&again, start: start, zone: zone) == rule)
         }

@@ -101,7 +101,8 @@ import Testing
                     client,
                     as: ada
                 )
-                #expect(refused.status == 422 && refused.code == "unsupported-recurrence", "\(refused.text)")
+                #expect(refused.status == 422, "\(refused.text)")
+                #expect(refused.code == "unsupported-recurrence", "\(refused.text)")
             }
             let offset = try await Self.create(#""start": "2025-10-21T10:00:00Z""#, client, as: ada)
             #expect(offset.json["errors"].array?.first?["pointer"].string == "/start")
@@ -122,7 +123,8 @@ import Testing
             let items = try #require(invited.json["items"].array, "\(invited.text)")
             #expect(items.map { $0["name"].string } == ["berta", "Gus"])
             let replay = try await client.send(.post, uri + "/attendees", keyed, body: people)
-            #expect(replay.text == invited.text && replay.headers[.idempotentReplayed] == "true")
+            #expect(replay.text == invited.text)
+            #expect(replay.headers[.idempotentReplayed] == "true")
             let other = #"{"attendees": [{"username": "ada"}]}"#
             try await expectEqual(
                 client.send(.post, uri + "/attendees", keyed, body: other).code,
@@ -147,7 +149,8 @@ import Testing
             let rating = #"{"rating": 4, "comment": "Short"}"#
             try await expectEqual(client.send(.put, uri + "/feedback", as: berta, body: rating).status, 200)
             let feedback = try await client.send(.get, uri + "/feedback", as: ada)
-            #expect(feedback.json["count"].int == 2 && feedback.json["average"] == .fraction(4.5))
+            #expect(feedback.json["count"].int == 2)
+            #expect(feedback.json["average"] == .fraction(4.5))
             #expect(!feedback.text.contains("berta") && !feedback.text.contains(berta.id))
 
             let export = try await client.send(.get, "/v1/users/me/export", as: berta).json["meetingInvitations"]

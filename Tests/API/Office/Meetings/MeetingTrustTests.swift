@@ -92,7 +92,8 @@ import Testing
                 try await expectEqual(world.client.send(.get, path, as: world.ada).status, 404)
             }
             let feed = try await world.client.send(.get, CalendarFeedTests.path(of: url))
-            #expect(feed.status == 200 && !feed.text.contains("Outing"))
+            #expect(feed.status == 200)
+            #expect(!feed.text.contains("Outing"))
             try await world.site.advance(seconds: 4 * 86_400)
             let admin: HTTPFields = [.authorization: "Bearer " + (try await world.site.server.adminToken())]
             try await expectEqual(

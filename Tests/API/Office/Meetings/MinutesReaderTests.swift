@@ -46,7 +46,8 @@ import Testing
             try await expectMinutes(areShown: true)
 
             let cancelledByAdmin = try await client.send(.post, meeting + "/cancel")
-            #expect(cancelledByAdmin.status == 200 && !cancelledByAdmin.text.contains("Zebra"))
+            #expect(cancelledByAdmin.status == 200)
+            #expect(!cancelledByAdmin.text.contains("Zebra"))
             expect(try await client.send(.get, meeting, as: ada).text.contains("Zebra"))
         }
     }
@@ -57,7 +58,8 @@ import Testing
             .guest(email: "jo@example.org", name: "Doe, Jo"), .guest(email: "gus@example.org", name: "Grey, Gus"),
             .user(username: "berta"),
         ]
-        #expect(list.invitees == expected && list.ambiguous.isEmpty)
+        #expect(list.invitees == expected)
+        #expect(list.ambiguous.isEmpty)
         #expect(InviteeList("berta, carl").invitees == [.user(username: "berta"), .user(username: "carl")])
     }
 
@@ -67,7 +69,8 @@ import Testing
     ])
     func aWordAmongAddressesIsNotTakenForAUsername(text: String) {
         let list = InviteeList(text)
-        #expect(list.ambiguous.first == "Doe" && list.invitees.count == 1)
+        #expect(list.ambiguous.first == "Doe")
+        #expect(list.invitees.count == 1)
     }
 
     @Test func neitherAUsernameNorANameIsGuessed() {

@@ -47,7 +47,8 @@ import Testing
             let id = try await world.guestRecord()["id"].string ?? ""
             _ = try await world.client.send(.delete, world.path + "/attendees/" + id, as: world.olga)
             let removal = try await world.newest("cancelled").calendar
-            #expect(removal.line("SEQUENCE") == "SEQUENCE:1" && removal.line("STATUS") == nil)
+            #expect(removal.line("SEQUENCE") == "SEQUENCE:1")
+            #expect(removal.line("STATUS") == nil)
 
             try await world.site.advance(seconds: days * 86_400)
             let olga = try await world.client.again("olga", id: world.olga.id)

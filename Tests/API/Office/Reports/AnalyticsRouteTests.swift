@@ -22,9 +22,11 @@ import Testing
 
             let dashboard = try await client.send(.get, "/v1/organizations/\(olga.id)/dashboard", as: olga).json
             let row = try #require(dashboard["events"].array?.first)
-            #expect(row["id"].string == site.event && row["name"].string == Site.eventName)
+            #expect(row["id"].string == site.event)
+            #expect(row["name"].string == Site.eventName)
             let counts = ["gifts", "sold", "used", "available", "openRefunds"].map { row[$0].int }
-            #expect(counts == [2, 2, 1, nil, 0] && row["raised"]["amount"].int == 1_000)
+            #expect(counts == [2, 2, 1, nil, 0])
+            #expect(row["raised"]["amount"].int == 1_000)
 
             _ = try await site.make("/v1/donations/\(donation)/refunds", "{}", as: olga)
             let at = try #require(dashboard["at"].string)
@@ -37,7 +39,8 @@ import Testing
                     2, 500, 2, 0,
                 ]
             )
-            #expect(analytics["attendance"]["used"].int == 1 && analytics["ages"].array?.isEmpty == true)
+            #expect(analytics["attendance"]["used"].int == 1)
+            #expect(analytics["ages"].array?.isEmpty == true)
 
             try await expectEqual(
                 client.send(.get, "/v1/organizations/\(olga.id)/dashboard", as: site.dora).status,

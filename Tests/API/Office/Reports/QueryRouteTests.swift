@@ -49,15 +49,19 @@ import Testing
             }
             let wrong = try await post(#""query": "select id,\n  emial from gifts""#)
             let error = try #require(wrong.json["errors"].array?.first)
-            #expect(wrong.status == 422 && wrong.code == "invalid-query")
-            #expect(error["pointer"] == .string("/query") && error["code"] == .string("unknown-column"))
-            #expect(error["line"] == .int(2) && error["column"] == .int(3))
+            #expect(wrong.status == 422)
+            #expect(wrong.code == "invalid-query")
+            #expect(error["pointer"] == .string("/query"))
+            #expect(error["code"] == .string("unknown-column"))
+            #expect(error["line"] == .int(2))
+            #expect(error["column"] == .int(3))
 
             let valid = #""query": "select id from gifts""#
             let period = #""from": "2027-01-02T00:00:00Z", "to": "2027-01-01T00:00:00Z""#
             for (members, pointer) in [(#""timeZone": "Mars/Base""#, "/timeZone"), (period, "/to")] {
                 let answer = try await post("\(valid), \(members)")
-                #expect(answer.status == 422 && answer.json["errors"].array?.first?["pointer"] == .string(pointer))
+                #expect(answer.status == 422)
+                #expect(answer.json["errors"].array?.first?["pointer"] == .string(pointer))
             }
             for (organization, status) in [(ada.id, 200), (bob.id, 403), ("123456", 403)] {
                 try await expectEqual(post(#"\#(valid), "organizationId": "\#(organization)""#).status, status)

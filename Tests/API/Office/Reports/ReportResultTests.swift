@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import Foundation
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APIPlatform
@@ -20,12 +21,12 @@ import Testing
             #expect(saved.json["warnings"] == direct["warnings"])
 
             let json = try await world.report(query, "json")
-            #expect(try await world.get("/v1/reports/\(json)").json["warnings"] == direct["warnings"])
-            #expect(try await world.file(json).json["warnings"] == direct["warnings"])
+            try await expectEqual(world.get("/v1/reports/\(json)").json["warnings"], direct["warnings"])
+            try await expectEqual(world.file(json).json["warnings"], direct["warnings"])
             let csv = "\u{FEFF}amount\r\n12.50\r\n"
-            #expect(try await world.file(world.report(query, "csv")).bytes == Array(csv.utf8))
+            try await expectEqual(world.file(world.report(query, "csv")).bytes, Array(csv.utf8))
             #expect(try await world.printedText(world.report(query, "pdf")).contains(advice))
-            #expect(try await world.mails("report-ready", to: "amelie").first?.firstText.contains(advice) == true)
+            try await expectEqual(world.mails("report-ready", to: "amelie").first?.firstText.contains(advice), true)
 
             let browser = try await world.browser(world.owner)
             #expect(try await browser.open("/reports/\(json)").text.contains(advice))
@@ -64,12 +65,12 @@ import Testing
             #expect(try await world.post("/v1/queries", inUTC).text.contains("2025-06-28"))
             #expect(try await world.file(world.report(query, "csv")).text.contains("2025-06-27"))
             let daily = query + #", "format": "csv", "period": "end-of-day", "start": "2026-01-01T22:00""#
-            #expect(try await world.post("/v1/report-schedules", world.owned(daily)).json["timeZone"].string == zone)
+            try await expectEqual(world.post("/v1/report-schedules", world.owned(daily)).json["timeZone"].string, zone)
 
             let browser = try await world.browser(world.owner)
             let base = "/reports/of/\(world.organization)"
             for path in ["", "/queries/new", "/schedules/new"] {
-                #expect(try await browser.open(base + path).form().fields["timeZone"] == zone)
+                try await expectEqual(browser.open(base + path).form().fields["timeZone"], zone)
             }
             let made = try await browser.send(browser.open(base).form(), ["period": "lastQuarter", "timeZone": ""])
             #expect(made.text.contains("2025-01-01 to 2025-03-31") && made.text.contains(zone))
@@ -109,7 +110,7 @@ import Testing
             let id = try await world.report(query, "csv")
             let file = try #require(try await world.mails("report-ready", to: "amelie").last?.attachedFiles.first)
             let bytes = Data(base64Encoded: Data(file.body), options: .ignoreUnknownCharacters)
-            #expect(try await Data(world.file(id).bytes) == bytes)
+            try await expectEqual(Data(world.file(id).bytes), bytes)
             #expect(file.value("Content-Disposition")?.contains("donations-\(id).csv") == true)
         }
     }

@@ -26,7 +26,8 @@ import Testing
             }
             let accepted = try await request("csv")
             let path = try #require(accepted.headers[.location])
-            #expect(accepted.status == 202 && accepted.json["status"].string == "queued")
+            #expect(accepted.status == 202)
+            #expect(accepted.json["status"].string == "queued")
             try await expectEqual(request("csv").headers[.location], path)
             try await expectEqual(client.send(.get, path + "/file", as: ada).code, "not-ready")
             let json = try #require(try await request("json").headers[.location])
@@ -36,7 +37,9 @@ import Testing
             let ready = try await client.send(.get, path, as: ada).json
             let file = try await client.send(.get, path + "/file", as: ada)
             #expect(file.bytes == Array("\u{FEFF}amount,currency,message\r\n12.50,USD,<b>Grüße</b>\r\n".utf8))
-            #expect(ready["rows"].int == 1 && ready["bytes"].int == file.bytes.count && ready["percent"].int == 100)
+            #expect(ready["rows"].int == 1)
+            #expect(ready["bytes"].int == file.bytes.count)
+            #expect(ready["percent"].int == 100)
             #expect(file.headers[.contentDisposition]?.hasPrefix("attachment; filename=\"custom-report-") == true)
             let totals = try await client.send(
                 .get,
@@ -57,7 +60,8 @@ import Testing
             server.backend.advance(by: .seconds(31 * 86_400))
             try await client.runReportJobs()
             let expired = try await client.send(.get, path + "/file", as: ada)
-            #expect(expired.status == 410 && expired.code == "expired")
+            #expect(expired.status == 410)
+            #expect(expired.code == "expired")
         }
     }
 
@@ -92,7 +96,8 @@ import Testing
                 + #""recurrence": "FREQ=DAILY", "period": "all", "recipients": ["\#(ada.id)"]}"#
             let made = try await client.send(.post, "/v1/report-schedules", as: ada, body: draft)
             let schedule = try #require(made.headers[.location], "\(made.text)")
-            #expect(made.status == 201 && made.json["status"].string == "active")
+            #expect(made.status == 201)
+            #expect(made.json["status"].string == "active")
             let change = #"{"query": "select id from gifts"}"#
             let changed = try await client.send(.patch, path, as: ada, ifMatch: saved.headers[.eTag], body: change)
             #expect(changed.json["version"].int == 2)
@@ -106,15 +111,17 @@ import Testing
             try await client.runReportJobs()
             let list = "/v1/reports?scheduleId=\(made.json["id"].string ?? "")"
             let reports = try await client.send(.get, list, as: ada).json["items"].array ?? []
-            #expect(reports.map { $0["version"].int } == [2] && reports.first?["to"] == made.json["nextAt"])
+            #expect(reports.map { $0["version"].int } == [2])
+            #expect(reports.first?["to"] == made.json["nextAt"])
 
             let tag = try await client.send(.get, schedule, as: ada).headers[.eTag]
             let paused = try await client.send(.patch, schedule, as: ada, ifMatch: tag, body: #"{"status": "paused"}"#)
-            #expect(paused.json["status"].string == "paused" && paused.json["nextAt"] == .null)
+            #expect(paused.json["status"].string == "paused")
+            #expect(paused.json["nextAt"] == .null)
 
             let export = try await client.send(.get, "/v1/users/me/export", as: ada).json
             #expect(["reports", "reportDefinitions", "reportSchedules"].map { export[$0].array?.count } == [1, 1, 1])
-            expect(try await client.send(.delete, "/v1/users/\(ada.id)").status < 300)
+            try await expectComparison(client.send(.delete, "/v1/users/\(ada.id)").status, <, 300)
             try await server.platform.work.workers.drain()
             #expect(!server.backend.contents.contains { (0xBC...0xC7).contains($0.key[3]) })
         }

@@ -24,10 +24,12 @@ import Testing
                     key: "\(content.count)",
                     as: ada
                 )
-                #expect(file.status == 201 && file.json["bytes"].int == content.count)
+                #expect(file.status == 201)
+                #expect(file.json["bytes"].int == content.count)
                 #expect(file.json["name"].string == "Pläne \"a/b\".pdf")
                 let download = try await world.download(file.json["id"].string, as: ada)
-                #expect(download.bytes.elementsEqual(content) && download.headers[.contentType] == "application/pdf")
+                #expect(download.bytes.elementsEqual(content))
+                #expect(download.headers[.contentType] == "application/pdf")
                 #expect(
                     download.headers[.contentDisposition]
                         == "attachment; filename=\"Pl_ne _a_b_.pdf\"; filename*=UTF-8''Pl%C3%A4ne%20%22a_b%22.pdf"
@@ -41,11 +43,11 @@ import Testing
             let ada = try await world.client.user("ada")
             for type in ["text/html", "image/svg+xml", "text/javascript", "text/css"] {
                 let file = try await world.upload(name: "a%E2%80%AEgpj.exe", type: type + "; charset=utf-8", as: ada)
-                #expect(file.json["mediaType"].string == type && file.json["name"].string == "agpj.exe")
+                #expect(file.json["mediaType"].string == type)
+                #expect(file.json["name"].string == "agpj.exe")
                 let headers = try await world.download(file.json["id"].string, as: ada).headers
-                #expect(
-                    headers[.contentType] == "application/octet-stream" && headers[.xContentTypeOptions] == "nosniff"
-                )
+                #expect(headers[.contentType] == "application/octet-stream")
+                #expect(headers[.xContentTypeOptions] == "nosniff")
             }
         }
     }

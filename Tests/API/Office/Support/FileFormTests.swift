@@ -83,9 +83,12 @@ import Testing
 
             let files = [("<b>.txt", "small"), ("big.txt", "too large")]
             let (refused, again) = (try await send(fields, files), try await send(fields, files))
-            #expect(refused.status == 422 && refused.text.contains("“big.txt” is larger than 5 bytes."))
+            #expect(refused.status == 422)
+            #expect(refused.text.contains("“big.txt” is larger than 5 bytes."))
             let ticked = try refused.form().fields.filter { $0.key.hasPrefix("file-") }
-            #expect(Array(ticked.values) == ["<b>.txt"] && !refused.html.contains("<b>.txt") && world.storedParts == 1)
+            #expect(Array(ticked.values) == ["<b>.txt"])
+            #expect(!refused.html.contains("<b>.txt"))
+            #expect(world.storedParts == 1)
             try expectEqual(again.form().fields.filter { $0.key.hasPrefix("file-") }, ticked)
 
             let link = "/files/\(ticked.keys.first?.dropFirst(5) ?? "")"
@@ -94,7 +97,9 @@ import Testing
             browser.session = nil
             fields["name"] = "Trustees"
             let signIn = try await send(fields, [("b.txt", "b")])
-            #expect(signIn.status == 401 && signIn.html.contains("Trustees") && world.storedParts == 1)
+            #expect(signIn.status == 401)
+            #expect(signIn.html.contains("Trustees"))
+            #expect(world.storedParts == 1)
             let large = [("b.txt", String(repeating: "b", count: 64 << 10))]
             expect(try await send(fields, large).html.contains("Trustees"))
             expectEqual(world.storedParts, 1)

@@ -23,7 +23,8 @@ import Testing
             try await expectEqual(world.mail("1", header, body), id)
 
             let found = try await world.read(id)
-            #expect(found.record.requester == .mail("ada@example.org") && found.messages.map(\.text) == ["Hello"])
+            #expect(found.record.requester == .mail("ada@example.org"))
+            #expect(found.messages.map(\.text) == ["Hello"])
             let file = try #require(found.messages.first?.attachments.first)
             try await expectEqual(world.client.send(.get, "/v1/attachments/\(file)").text, "file")
             // The case belongs to the address, not to the account that names it.
@@ -32,7 +33,7 @@ import Testing
             // The file and the original.
             #expect(world.storedParts == 2)
 
-            expect(try await world.mail("1", from: "bob@example.org") != id)
+            try await expectComparison(world.mail("1", from: "bob@example.org"), !=, id)
             let unnamed = try await world.mail(nil, "Received: by a")
             try await expectEqual(world.mail(nil, "Received: by b"), unnamed)
         }
@@ -64,11 +65,12 @@ import Testing
             let id = try await world.raiseCase(by: ada)
             let tokens = MailTokens(world.registry[NotificationSettings.self], secrets: SystemSecrets())
             let answer = "Cc: \(tokens.address("case", [id.rawValue]) ?? "")\nContent-Type: image/png"
-            expect(try await world.mail("1", "Subject: [#1001]") != id)
-            expect(try await world.mail("2", from: "eve@example.org", answer) != id)
+            try await expectComparison(world.mail("1", "Subject: [#1001]"), !=, id)
+            try await expectComparison(world.mail("2", from: "eve@example.org", answer), !=, id)
             try await expectEqual(world.mail("3", answer), id)
             let message = try #require(try await world.read(id).messages.last)
-            #expect(message.author.user?.description == ada.id && message.text == "(no text)")
+            #expect(message.author.user?.description == ada.id)
+            #expect(message.text == "(no text)")
             try await expectEqual(world.download(message.attachments.first?.description, as: ada).text, "Hello")
         }
     }
@@ -132,7 +134,8 @@ import Testing
             let id = try #require(try await world.mail("1", header, "--x\n\n\(text)\n\(files.joined())--x--"))
             let found = try await world.read(id)
             let message = try #require(found.messages.first)
-            #expect(found.record.subject.count == 200 && message.attachments.count == 20)
+            #expect(found.record.subject.count == 200)
+            #expect(message.attachments.count == 20)
             #expect(
                 message.text.hasSuffix("a…\n\n[Not attached, too large: f0]\n\n[Not attached, too many files: f20]")
             )
@@ -152,9 +155,14 @@ import Testing
                 chat(#""id": "2", "from": "@ada", "text": "More", "inReplyTo": "1""#).text,
                 first.text
             )
-            expect(try await chat(#""id": "3", "from": "@eve", "text": "Me", "inReplyTo": "1""#).text != first.text)
+            try await expectComparison(
+                chat(#""id": "3", "from": "@eve", "text": "Me", "inReplyTo": "1""#).text,
+                !=,
+                first.text
+            )
             let found = try await world.read(id)
-            #expect(found.record.subject == "Hi there" && found.messages.map(\.text) == ["Hi\n there", "More"])
+            #expect(found.record.subject == "Hi there")
+            #expect(found.messages.map(\.text) == ["Hi\n there", "More"])
             try await expectEqual(chat(#""from": "@ada", "text": " ""#).json["errors"].array?.count, 2)
             try await expectEqual(chat("").code, "malformed-json")
             try await world.runJobs()
@@ -212,7 +220,8 @@ extension FileWorld {
     ) async throws -> SupportCaseID? {
         let field = id.map { "Message-ID: <\($0)@example.org>\n" } ?? ""
         let answer = try await inbound("From: Ada <\(from)>\n\(field)\(header)\n\n\(body)")
-        #expect(answer.status == 200 && answer.json["result"].string == "ignored", "\(answer.text)")
+        #expect(answer.status == 200, "\(answer.text)")
+        #expect(answer.json["result"].string == "ignored", "\(answer.text)")
         return answer.json["caseId"].string.flatMap { SupportCaseID($0) }
     }
 

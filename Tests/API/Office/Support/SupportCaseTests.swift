@@ -16,7 +16,9 @@ import Testing
         try await SupportScene.run { scene in
             let (jo, gil, path) = (scene.jo, scene.gil, try await scene.raise())
             let new = try await scene.get(path, as: jo).json
-            #expect(new["number"].int == 1_001 && new["status"].string == "new" && new["team"].string == "general")
+            #expect(new["number"].int == 1_001)
+            #expect(new["status"].string == "new")
+            #expect(new["team"].string == "general")
             try await expectEqual(scene.post(path + "/wait", as: gil).code, "illegal-transition")
             try await expectEqual(scene.post(path + "/claim", as: jo).status, 403)
             try await expectEqual(scene.patch(path, as: jo, #"{"priority": "urgent"}"#).status, 403)
@@ -65,7 +67,8 @@ import Testing
             let (replayed, keyless) = (try await claim(loser), try await scene.post(path + "/claim", as: loser))
             #expect(replayed.headers[.idempotentReplayed] == "true")
             for refusal in [replayed, keyless] {
-                #expect(refusal.code == "already-claimed" && refusal.json["assigneeId"].string == winner.id)
+                #expect(refusal.code == "already-claimed")
+                #expect(refusal.json["assigneeId"].string == winner.id)
             }
             try await expectEqual(scene.post(path + "/claim", as: winner).status, 200)
         }
@@ -143,9 +146,8 @@ import Testing
             try await expectEqual(scene.merge(a, into: a).code, "not-mergeable")
             try await expectEqual(scene.merge(a, into: "/5").status, 422)
             let merged = try await scene.merge(a, into: b)
-            #expect(
-                merged.json["status"].string == "closed" && merged.json["mergedInto"].string == SupportScene.id(in: b)
-            )
+            #expect(merged.json["status"].string == "closed")
+            #expect(merged.json["mergedInto"].string == SupportScene.id(in: b))
             try await expectEqual(scene.merge(a, into: b).bytes, merged.bytes)
             try await expectEqual(scene.merge(b, into: a).code, "not-mergeable")
             try await expectEqual(scene.merge(a, into: c).code, "illegal-transition")
@@ -223,7 +225,11 @@ import Testing
             let own = try await scene.raise("Private")
             let foreign = #"{"subject": "A", "text": "B", "organizationId": "\#(id)"}"#
             try await expectEqual(scene.post(cases, as: cleo, foreign).status, 422)
-            expect(try await scene.client.send(.put, member, as: jo, body: #"{"role": "manager"}"#).status < 300)
+            try await expectComparison(
+                scene.client.send(.put, member, as: jo, body: #"{"role": "manager"}"#).status,
+                <,
+                300
+            )
             try await expectEqual(scene.list("subject", cases, as: cleo), ["Shared café"])
             try await expectEqual(scene.list("subject", cases, as: jo), ["Private", "Shared café"])
             try await expectEqual(scene.list("subject", cases + "?q=1002", as: cleo), [])

@@ -24,7 +24,7 @@ import Testing
         try await SupportScene.run { scene in
             let path = try await scene.raise()
             try await expectEqual(scene.post(path + "/claim", as: scene.hana).status, 200)
-            expect(try await scene.client.send(.delete, "/v1/users/\(scene.hana.id)").status < 300)
+            try await expectComparison(scene.client.send(.delete, "/v1/users/\(scene.hana.id)").status, <, 300)
             try await scene.pass()
             try await scene.pass(hours: 1)
             expect(try await scene.list("assigneeId", SupportScene.cases, as: scene.gil).isEmpty)

@@ -30,7 +30,8 @@ import Testing
             try await scene.pass()
             try await scene.say("Here", in: path, as: scene.gil, #", "attachmentIds": \#(ids)"#)
             let mail = try await scene.lastMail(to: ada)
-            #expect(mail.files.map(\.name) == ["a.txt"] && mail.files.first?.content == Array("x".utf8))
+            #expect(mail.files.map(\.name) == ["a.txt"])
+            #expect(mail.files.first?.content == Array("x".utf8))
             let link = String(try #require(mail.text.firstMatch(of: #//support/files/\w+/#)).0)
             let isEqual =
                 try await Array(scene.client.client.execute(uri: link, method: .get).body.readableBytesView) == large
@@ -50,7 +51,8 @@ import Testing
             let id = try #require(try await scene.list("id", SupportScene.cases, as: scene.gil).first)
             try await scene.say("Hier", in: "\(SupportScene.cases)/\(id)", as: scene.gil)
             let answer = try await scene.lastMail(to: ada)
-            #expect(answer.subject == "Re: [#1001] Mein Beleg" && answer.from?.name?.hasPrefix("Name of gil") == true)
+            #expect(answer.subject == "Re: [#1001] Mein Beleg")
+            #expect(answer.from?.name?.hasPrefix("Name of gil") == true)
             #expect(!answer.isAutomatic && answer.text.contains("antworten Sie auf diese E-Mail"))
         }
     }
@@ -93,7 +95,11 @@ import Testing
             let answer = try await scene.lastMail(to: ada)
             #expect(answer.text.contains("Yes?") && scene.mails(to: "web@example.com").isEmpty)
             try await expectEqual(scene.mail("More", "To: \(answer.replyTo?.address ?? "")"), path)
-            expect(try await scene.mail("Me", from: "eve@example.com", "Reply-To: \(ada)\nSubject: [#1001]") != path)
+            try await expectComparison(
+                scene.mail("Me", from: "eve@example.com", "Reply-To: \(ada)\nSubject: [#1001]"),
+                !=,
+                path
+            )
         }
     }
 
@@ -104,7 +110,8 @@ import Testing
             let original = "From: \(ada)\r\n\(reply)\r\n\r\nSee below\n\n\(history)"
             try await scene.receive(original)
             let message = try await scene.lastMessage(path)
-            #expect(message["text"].string == "See below" && message["envelope"]["omittedText"].string == history)
+            #expect(message["text"].string == "See below")
+            #expect(message["envelope"]["omittedText"].string == history)
             let file = "/v1/attachments/\(message["envelope"]["originalId"].string ?? "")"
             try await expectEqual(scene.get(file, as: scene.gil).text, original)
             try await expectEqual(scene.get(file, as: scene.jo).status, 404)
@@ -211,7 +218,8 @@ import Testing
             let body = "--x\n\nWhy this?\n--x\nContent-Type: message/delivery-status\n\nAction: failed\n--x--"
             let path = try await scene.mail(body, from: "Ada King \(ada)", "Content-Type: multipart/mixed; boundary=x")
             let message = try await scene.lastMessage(path)
-            #expect(message["authorAddress"].string == ada && message["attachmentIds"].array?.count == 1)
+            #expect(message["authorAddress"].string == ada)
+            #expect(message["attachmentIds"].array?.count == 1)
         }
     }
 
@@ -223,7 +231,8 @@ import Testing
             let path = try await scene.mail("Hello")
             try await scene.mail("More\n\nOn Monday, Gala wrote:\n> Old", reply)
             let message = try await scene.lastMessage(path)
-            #expect(message["envelope"]["channel"].string == nil && message["attachmentIds"].array?.count == 1)
+            #expect(message["envelope"]["channel"].string == nil)
+            #expect(message["attachmentIds"].array?.count == 1)
         }
     }
 
@@ -302,7 +311,7 @@ import Testing
             ]
             for (index, header) in forged.enumerated() { try await scene.receive("\(header)\n\nPay me \(index)") }
             try await scene.receive(gils + "\nAuto-Submitted: auto-replied\n\nI am away")
-            expect(try await scene.mail("Pay me", from: gil, "Subject: Re: [#1001]") != path)
+            try await expectComparison(scene.mail("Pay me", from: gil, "Subject: Re: [#1001]"), !=, path)
 
             let user = "/v1/users/\(scene.hana.id)"
             let version = try await scene.client.send(.get, user).headers[.eTag] ?? ""

@@ -38,8 +38,10 @@ import Testing
                 #expect(page.html.contains(#"form="reply" name="step" value="\#(step)""#))
                 page = try await gil.send(form, ["step": step])
                 form = try page.form()
-                #expect(page.status == 200 && page.text.contains("not sent yet"), "\(page.text)")
-                #expect(form.fields["text"] == "Unfinished" && form.fields["priority"] == "high")
+                #expect(page.status == 200, "\(page.text)")
+                #expect(page.text.contains("not sent yet"), "\(page.text)")
+                #expect(form.fields["text"] == "Unfinished")
+                #expect(form.fields["priority"] == "high")
             }
             expect(try await !jo.open(address).html.contains("Unfinished"))
             expect(try await gil.send(form).text.contains("with you"))
@@ -89,7 +91,9 @@ import Testing
             )
             let form = try await jo.open("/support/new").form()
             let refused = try await jo.send(form, ["text": "Kept"])
-            #expect(refused.status == 422 && refused.text.contains("Subject") && refused.text.contains("Kept"))
+            #expect(refused.status == 422)
+            #expect(refused.text.contains("Subject"))
+            #expect(refused.text.contains("Kept"))
             let typed = ["subject": "<b>Twice</b>", "text": " Charged\ttwice?\r\nHelp "]
             let page = try await jo.send(form, typed).address
             try await expectEqual(jo.send(form, typed).address, page)
@@ -99,7 +103,8 @@ import Testing
             let (gils, hanas) = (try await gil.open(page), try await hana.open(page))
             expect(try await hana.send(hanas.form(), ["step": "claim"]).text.contains("with you"))
             let late = try await gil.send(gils.form(), ["text": "Only once"])
-            #expect(late.status == 409 && late.text.contains("Name of hana took this case first"), "\(late.text)")
+            #expect(late.status == 409, "\(late.text)")
+            #expect(late.text.contains("Name of hana took this case first"), "\(late.text)")
             let noted = try await gil.send(late.form(), ["to": "note"])
             #expect(noted.text.contains("Internal note, Name of gil") && noted.text.contains("Only once"))
 
@@ -132,7 +137,8 @@ import Testing
 
             try await expectEqual(gil.send(saved.form(), ["priority": "low", "then": "wait"]).status, 200)
             let found = try await scene.get(path, as: scene.gil).json
-            #expect(found["priority"].string == "low" && found["status"].string == "pending")
+            #expect(found["priority"].string == "low")
+            #expect(found["status"].string == "pending")
             try await expectEqual(scene.lastMessage(path)["text"].string, "A draft")
         }
     }
@@ -169,7 +175,8 @@ import Testing
             let form = try await gil.open(pages[0]).form(pages[0] + "?merge")
             expect(try await gil.send(form, ["into": "7"]).text.contains("There is no case with this number"))
             let target = try await gil.send(form, ["into": "# 1002"])
-            #expect(target.address == pages[1] && target.text.contains("About A"))
+            #expect(target.address == pages[1])
+            #expect(target.text.contains("About A"))
             expect(try await gil.open(pages[0]).text.contains("This case continues in another case"))
         }
     }
@@ -191,7 +198,8 @@ import Testing
             let editor = try await admin.open("/console/support/team?team=Money")
             try expectEqual(editor.form().fields["member-\(scene.gil.id)"], "on")
             let deleted = try await admin.send(editor.form("/console/support/team?delete"), ["step": "delete"])
-            #expect(deleted.status == 200 && !deleted.text.contains("Refunds"))
+            #expect(deleted.status == 200)
+            #expect(!deleted.text.contains("Refunds"))
         }
     }
 }

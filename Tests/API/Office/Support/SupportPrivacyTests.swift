@@ -75,7 +75,7 @@ import Testing
             try await scene.post(path + "/close", as: cleo)
             try await scene.post(path + "/rating", as: cleo, #"{"score": 2, "comment": "Zebra"}"#)
             expect(try await scene.get("/v1/users/me/export", as: cleo).text.contains("Zebra"))
-            expect(try await scene.client.send(.delete, "/v1/users/\(cleo.id)").status < 300)
+            try await expectComparison(scene.client.send(.delete, "/v1/users/\(cleo.id)").status, <, 300)
             try await scene.pass(hours: 1)
             try await expectEqual(
                 scene.get(path, as: jo).json["rating"],
@@ -94,7 +94,7 @@ import Testing
             try await scene.post(path + "/rating", as: scene.jo, #"{"score": 2, "comment": "Zebra"}"#)
             try await scene.post(path + "/reopen", as: scene.jo)
             try await scene.pass()
-            expect(try await scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status < 300)
+            try await expectComparison(scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status, <, 300)
             try await scene.pass()
             try await scene.pass(hours: 1)
 

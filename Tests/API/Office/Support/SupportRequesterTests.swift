@@ -54,7 +54,7 @@ import Testing
                 "Message-ID: <first@example.com>\nTo: \(scene.ownAddress)\nCc: Ben@example.com"
             )
             try await expectEqual(scene.mail("Me too", from: "ben@example.com", "To: \(ada)\n\(reply)"), path)
-            expect(try await scene.mail("Me too", from: "eve@example.com", "To: \(ada)\n\(reply)") != path)
+            try await expectComparison(scene.mail("Me too", from: "eve@example.com", "To: \(ada)\n\(reply)"), !=, path)
             let page = try await scene.browser(of: scene.gil).open(SupportScene.page(path)).text
             #expect(page.contains("Also to ben@example.com.") && page.contains("From ben@example.com."))
         }
@@ -79,7 +79,7 @@ import Testing
             _ = try await gil.send(form, ["requester": ada, "name": "Lovelace"])
             try await expectEqual(scene.get(path, as: scene.jo).status, 404)
             expect(try await !scene.get("/v1/users/me/export", as: scene.jo).text.contains("Kept"))
-            expect(try await scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status < 300)
+            try await expectComparison(scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status, <, 300)
             try await scene.pass()
             try await expectEqual(
                 scene.list("subject", SupportScene.cases + "?prefix=true&q=lovelace+kept", as: scene.gil),
@@ -125,7 +125,7 @@ import Testing
             #expect(export["supportMails"].array?.map { $0["text"].string } == ["zebra too", "zebra", "zebra answer"])
             #expect(export["supportHeldMails"].array?.count == 1)
 
-            expect(try await scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status < 300)
+            try await expectComparison(scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status, <, 300)
             for _ in 0..<2 { try await scene.pass(hours: 1) }
             #expect(tables(with: "zebra", scene) == [])
             try await expectEqual(scene.list("text", adas + "/messages", as: scene.gil), ["Hers", "(deleted)"])
@@ -145,9 +145,10 @@ import Testing
             )
             try await scene.pass()
             let export = try await scene.get("/v1/users/me/export", as: scene.jo).json
-            #expect(export["supportCases"].array?.count == 1 && export["supportHeldMails"].array?.count == 1)
+            #expect(export["supportCases"].array?.count == 1)
+            #expect(export["supportHeldMails"].array?.count == 1)
 
-            expect(try await scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status < 300)
+            try await expectComparison(scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status, <, 300)
             for _ in 0..<2 { try await scene.pass(hours: 1) }
             #expect(tables(with: "zebra", scene) == [])
         }
@@ -165,7 +166,7 @@ import Testing
             try await scene.say("Soon", in: path, as: scene.gil)
             try await scene.pass()
 
-            expect(try await scene.client.send(.delete, "/v1/users/\(cleo.id)").status < 300)
+            try await expectComparison(scene.client.send(.delete, "/v1/users/\(cleo.id)").status, <, 300)
             for _ in 0..<2 { try await scene.pass(hours: 1) }
             try await expectEqual(scene.list("text", path + "/messages", as: scene.gil), ["(deleted)", "Ours", "Soon"])
             try await expectEqual(scene.status(path), "open")
@@ -237,7 +238,8 @@ import Testing
             }
             scene.settings.set(.supportVisitorCases, to: 5)
             let refused = try await visitor.send(form, typed.merging(["email": "ben@example.com"]) { $1 })
-            #expect(refused.status == 429 && refused.text.contains("I cannot sign in"))
+            #expect(refused.status == 429)
+            #expect(refused.text.contains("I cannot sign in"))
         }
     }
 

@@ -37,7 +37,8 @@ import Testing
                 let sample = text.replacing("answer@gala.example.org", with: "receipt." + scene.ownAddress)
                 let response = try await scene.receive((isForwarded ? rule + "\n" : "") + sample)
                 let isKept = response.json["caseId"].string != nil || response.json["heldId"].string != nil
-                #expect(response.status == 200 && isKept == (Self.dropped[name] == nil), "\(name): \(response.text)")
+                #expect(response.status == 200, "\(name): \(response.text)")
+                #expect(isKept == (Self.dropped[name] == nil), "\(name): \(response.text)")
             }
         }
     }
@@ -178,10 +179,12 @@ import Testing
             for (history, header) in zip(histories, [to, to + "\n" + rule]) {
                 try await scene.mail("\(transfer)\n\n\(history)", from: gil, header)
                 let answer = try await scene.lastMessage(path)
-                #expect(answer["text"].string == transfer && answer["internal"] == .bool(false))
+                #expect(answer["text"].string == transfer)
+                #expect(answer["internal"] == .bool(false))
                 try await scene.mail("Hm\n\n\(history)\n\n#note This may be fraud", from: gil, header)
                 let note = try await scene.lastMessage(path)
-                #expect(note["text"].string?.hasSuffix("fraud") == true && note["internal"] == .bool(true))
+                #expect(note["text"].string?.hasSuffix("fraud") == true)
+                #expect(note["internal"] == .bool(true))
             }
             for text in ["Fraud.#note", "“#note” Fraud"] {
                 try await scene.mail("\(text)\n\n\(histories[1])", from: gil, to)

@@ -63,7 +63,8 @@ import Testing
     @Test func anEntryCountsOnceAndCanBeUndone() async throws {
         try await Raise.run { raise, scene in
             let again = try await raise.enter(50_000)
-            #expect(again.status == 200 && again.json["id"].string == raise.first)
+            #expect(again.status == 200)
+            #expect(again.json["id"].string == raise.first)
             try await raise.enter(10_000)
             try await expectEqual(raise.screen(), [0, 60_000])
             try await expectEqual(raise.change("write-off", as: scene.clerk.accessToken).status, 404)
@@ -149,7 +150,7 @@ import Testing
         try await Raise.run { raise, scene in
             try await expectEqual(raise.pay(50_000, by: CheckoutScene.checkout).status, 202)
             try await expectEqual(raise.pay(50_000).code, "payment-in-progress")
-            expect(try await (meanwhile == "undo" ? raise.change("undo") : raise.cheque()).status < 300)
+            try await expectComparison((meanwhile == "undo" ? raise.change("undo") : raise.cheque()).status, <, 300)
             try await scene.base.runJobs()
             let session = try #require(scene.base.world.sessions(at: scene.base.now).last)
             scene.base.world.pay(session: session.id, at: scene.base.now)
@@ -181,7 +182,7 @@ import Testing
             try await scene.must(.post, raise.party.path + "/refunds", "{}")
             try await expectEqual(raise.enter(100).status, 422)
             try await scene.must(.post, "/v1/users/\(scene.clerk.id)/block", as: scene.base.client.token)
-            expect(try await raise.change("undo", as: scene.clerk.accessToken).status >= 400)
+            try await expectComparison(raise.change("undo", as: scene.clerk.accessToken).status, >=, 400)
             try await expectEqual(raise.pay(50_000).status, 201)
         }
     }
@@ -218,7 +219,8 @@ import Testing
             try await scene.must(.delete, "/v1/guests/me", as: token)
             try await scene.wait(hours: 2)
             let latest = try await scene.get(scene.event + "/paddle-raise")["latest"].array
-            #expect(latest?.count == 1 && latest?.first?["name"].string == nil)
+            #expect(latest?.count == 1)
+            #expect(latest?.first?["name"].string == nil)
         }
     }
 }

@@ -17,7 +17,8 @@ import Testing
         ("Van Morrison", "Morrison"), ("Cher", "Cher"),
     ])
     func aNameIsSplitBeforeItsLastName(full: String, last: String) {
-        #expect(GuestName(full).last == last && GuestName(full).full == full)
+        #expect(GuestName(full).last == last)
+        #expect(GuestName(full).full == full)
     }
 
     @Test func aHostCorrectsAnAddressAndNeverSeesWhatTheGuestAdds() async throws {
@@ -28,7 +29,7 @@ import Testing
             try await scene.change(place, #""lastName": "Pat", "email": "pta@example.org""#, at: party.path, as: host)
             let typo = try await scene.link(mailedTo: "pta@example.org")
             try await scene.change(place, #""email": "pat@example.org""#, at: party.path, as: host)
-            expect(try await scene.base.open(typo).status >= 400)
+            try await expectComparison(scene.base.open(typo).status, >=, 400)
             expect(try await scene.base.mails(to: "pat@example.org").joined().contains("still needs some details"))
 
             let pat = try await scene.base.token(of: scene.link(mailedTo: "pat@example.org"))
@@ -53,7 +54,8 @@ import Testing
             let carl = #""replaces": 0, "firstName": "Carl", "lastName": "Cole""#
             for _ in 0..<2 { try await scene.change(place, carl, as: cleo) }
             let guest = try #require(try await scene.items(scene.event + "/guests?q=cole").first)
-            #expect(guest["guestNumber"].int == 1 && guest["email"].string == nil)
+            #expect(guest["guestNumber"].int == 1)
+            #expect(guest["email"].string == nil)
             let scan = #"{"code": "\#(code)", "gate": "A", "nonce": "1"}"#
             try await expectEqual(scene.must(.post, "/v1/check-ins", scan).json["reason"].string, "transferred")
             try await expectEqual(scene.send(.get, "/v1/tickets/\(place)", as: vera).status, 404)
@@ -107,7 +109,8 @@ import Testing
             let (office, list) = (try await scene.browser(), "/organize/\(scene.id)/guests")
             let form = try await office.open(list + "/names?order=\(party.id)").form()
             let refused = try await office.send(form, ["names": "Ada Zorn\nBo Young, Beef"])
-            #expect(refused.status == 422 && refused.text.contains("Line 2"), "\(refused.text)")
+            #expect(refused.status == 422, "\(refused.text)")
+            #expect(refused.text.contains("Line 2"), "\(refused.text)")
             let names = "Ada Zorn\tvegan\nHugh\tBell\thugh@example.org"
             for saved in ["2 guests", "0 guests"] {
                 expect(try await office.send(refused.form(), ["names": names]).text.contains(saved))
@@ -150,7 +153,8 @@ import Testing
             try await expectNil(scene.items(scene.event + "/guests")[1]["note"].string)
             _ = try await office.send(refused.form(), ["guest\(places[2])-email": ""])
             let guest = try await scene.items(scene.event + "/guests")[1]
-            #expect(guest["name"].string == "Nair" && guest["note"].string == "Speaks first")
+            #expect(guest["name"].string == "Nair")
+            #expect(guest["note"].string == "Speaks first")
         }
     }
 

@@ -89,7 +89,8 @@ extension DinnerScene {
             try await scene.sendLinks()
             for address in [GuestScene.address, "ann@example.org", "bell@example.org"] {
                 let mails = try await scene.requests(to: address)
-                #expect(mails.count == 1 && mails.allSatisfy { $0.contains("Pay $1,000") }, "\(mails)")
+                #expect(mails.count == 1, "\(mails)")
+                #expect(mails.allSatisfy { $0.contains("Pay $1,000") }, "\(mails)")
             }
             try await scene.must(.delete, "/v1/guests/me", as: scene.base.token(of: scene.base.signInLink()))
             try await scene.wait(hours: 2)
@@ -248,10 +249,9 @@ extension DinnerScene {
             let (path, clerk) = (scene.event + "/commitments", scene.clerk.accessToken)
             let again = try await scene.must(.post, path, #"{"paddle": 101, "amount": 10000}"#, as: clerk).json
             for entry in [again, try #require(try await scene.get(path, as: clerk)["items"].array?.first)] {
-                #expect(
-                    entry["status"].string == "open" && entry["gifts"].array == []
-                        && entry["balance"]["paid"].int == nil
-                )
+                #expect(entry["status"].string == "open")
+                #expect(entry["gifts"].array == [])
+                #expect(entry["balance"]["paid"].int == nil)
             }
             try await scene.wait(hours: 24)
             try await expectEqual(scene.get(path, as: clerk)["items"].array, [])
@@ -320,7 +320,7 @@ extension DinnerScene {
             try await scene.make(scene.event + "/commitment-payments", cheque)
             let mails = try await scene.base.mails(to: "zelda@example.org")
             #expect(mails.count { $0.contains("Gala-Notice: offline-gift-receipt") } == 1, "\(mails)")
-            expect(try await scene.base.client.send(.delete, "/v1/users/\(zelda.id)").status < 300)
+            try await expectComparison(scene.base.client.send(.delete, "/v1/users/\(zelda.id)").status, <, 300)
             try await scene.wait(hours: 2)
             let tables = try await scene.base.tables(containing: "zelda@example.org")
             #expect(tables.isEmpty, "\(tables)")

@@ -35,7 +35,8 @@ import Testing
             func sum(_ rows: [ReadJSON], _ member: String) -> Int {
                 rows.reduce(0) { $0 + ($1[member]["amount"].int ?? 0) }
             }
-            #expect(sum(sales, "paid") - sum(sales, "returned") == income && sum(sales, "due") == due)
+            #expect(sum(sales, "paid") - sum(sales, "returned") == income)
+            #expect(sum(sales, "due") == due)
             try await expectEqual(sum(scene.get(scene.event + "/analytics")["days"].array ?? [], "totalSales"), income)
             try await expectEqual(
                 sum(scene.get(scene.organization + "/dashboard")["events"].array ?? [], "totalSales"),
@@ -211,7 +212,8 @@ import Testing
                 try await scene.add("Guest", scene.seat, #""payment": "free", "email": "guest\#(number)@example.org""#)
             }
             let notices = try await scene.base.mails(to: "olga@example.org").filter { $0.contains("your email quota") }
-            #expect(notices.count == 1 && notices.joined().contains("confirm your email address"))
+            #expect(notices.count == 1)
+            #expect(notices.joined().contains("confirm your email address"))
             let page = try await scene.browser().open("/organize/\(scene.id)/guests/new")
             #expect(page.text.contains("are delayed"))
         }

@@ -15,7 +15,8 @@ import Testing
         try await DinnerScene.run { scene in
             try await scene.add("Sam Speaker", scene.seat)
             let guest = try #require(try await scene.items(scene.event + "/guests?q=speaker").first)
-            #expect(guest["name"].string == "Sam Speaker" && guest["email"].string == nil)
+            #expect(guest["name"].string == "Sam Speaker")
+            #expect(guest["email"].string == nil)
             let organization = try await scene.get(scene.organization)["id"].string ?? ""
             let query = #"{"query": "select holder from tickets", "organizationId": "\#(organization)"}"#
             expect(try await scene.must(.post, "/v1/queries", query).text.contains("Sam Speaker"))

@@ -16,7 +16,8 @@ import Testing
             try await expectEqual(scene.available(), 9)
             try await expectEqual(scene.reserve(scene.table, as: walt).code, "sold-out")
             let prices = try await scene.must(.get, scene.event + "/guests/export").text
-            #expect(prices.ranges(of: ",100.00,").count == 9 && prices.ranges(of: ",100.01,").count == 1, "\(prices)")
+            #expect(prices.ranges(of: ",100.00,").count == 9, "\(prices)")
+            #expect(prices.ranges(of: ",100.01,").count == 1, "\(prices)")
         }
     }
 
@@ -36,7 +37,8 @@ import Testing
             let event = try await browser.open("/events/\(scene.id)")
             #expect(event.text.contains("You are on the waitlist for one table"), "\(event.text)")
             let part = try await scene.send(.post, party.path + "/refunds", #"{"ticketIds": ["\#(party.tickets[3])"]}"#)
-            #expect(part.status == 422 && part.text.contains("incomplete"))
+            #expect(part.status == 422)
+            #expect(part.text.contains("incomplete"))
             try await scene.must(.post, party.path + "/refunds", "{}")
             try await scene.base.runJobs()
             let offer = try #require(try await scene.get("/v1/users/me/reservations", as: cleo)["items"].array?.first)
@@ -57,7 +59,8 @@ import Testing
             #expect(saved.text.contains("1 guest has their ticket"), "\(saved.text)")
             try await expectEqual(scene.base.mails(to: "pat@example.org").count, 1)
             let names = try await scene.items(scene.event + "/guests").map { $0["name"].string }
-            #expect(names.compactMap(\.self) == ["Vera Verity", "Pat <Partner>", "Quinn"] && names.count == 10)
+            #expect(names.compactMap(\.self) == ["Vera Verity", "Pat <Partner>", "Quinn"])
+            #expect(names.count == 10)
         }
     }
 
@@ -73,7 +76,9 @@ import Testing
                 ifMatch: read.headers[.eTag],
                 body: #"{"admits": 8}"#
             )
-            #expect(read.json["admits"].int == 10 && changed.status == 422 && changed.text.contains("/admits"))
+            #expect(read.json["admits"].int == 10)
+            #expect(changed.status == 422)
+            #expect(changed.text.contains("/admits"))
         }
     }
 
@@ -85,14 +90,16 @@ import Testing
             try await scene.add("Acme", scene.table)
             let made = try await scene.must(.post, scene.event + "/copies", #"{"startsAt": "2091-05-05T18:00:00Z"}"#)
                 .json
-            #expect(made["endsAt"].string?.hasPrefix("2091-05-05T23:00") == true && made["draft"] == .bool(true))
+            #expect(made["endsAt"].string?.hasPrefix("2091-05-05T23:00") == true)
+            #expect(made["draft"] == .bool(true))
             let copy = "/v1/events/\(made["id"].string ?? "")"
             let types = try await scene.items(copy + "/ticket-types")
             #expect(types.map { $0["admits"].int } == [10, nil])
             let question = try await scene.get(copy + "/ticket-questions")["questions"].array?.first
             #expect(question?["ticketTypeId"].string == types.last?["id"].string)
             let seating = try await scene.get(copy + "/seating")
-            #expect(seating["tables"].array?.count == 1 && seating["parties"].array == [])
+            #expect(seating["tables"].array?.count == 1)
+            #expect(seating["parties"].array == [])
             try await expectEqual(scene.get(copy + "/availability")["capacity"]["available"].int, 24)
         }
     }

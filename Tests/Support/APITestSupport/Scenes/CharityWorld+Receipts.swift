@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import Foundation
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -22,9 +23,9 @@ extension CharityWorld {
         try await run(sandbox: sandbox) { world in
             try await world.beginSeries()
             try await world.put("/profile", profile)
-            try #require(try await world.client.send(.post, world.uri + "/approve").status < 300)
+            try await requireComparison(world.client.send(.post, world.uri + "/approve").status, <, 300)
             try await script(world)
-            #expect(try await world.client.send(.get, "/v1/jobs?status=dead").json["items"].array == [])
+            try await expectEqual(world.client.send(.get, "/v1/jobs?status=dead").json["items"].array, [])
         }
     }
 
@@ -41,7 +42,7 @@ extension CharityWorld {
             "purpose": "Housing", "category": "Public interest", "taxOffice": "Ulm-Mitte", \
             "exemptionNotice": "3 May 2024, for 2023", "legalText": "Our own words."}
             """
-        try #require(try await put("/receipt-settings", settings).status == 200)
+        try await requireComparison(put("/receipt-settings", settings).status, ==, 200)
         if signed, ["CA", "FR"].contains(country) { try await sign() }
     }
 
@@ -95,7 +96,7 @@ extension CharityWorld {
 
     /// Mails the statements of 2025, and returns the count that staff see.
     @discardableResult func mailStatements() async throws -> Int? {
-        try #require(try await post(uri + "/statement-mailings", #"{"year": 2025}"#).status == 202)
+        try await requireComparison(post(uri + "/statement-mailings", #"{"year": 2025}"#).status, ==, 202)
         for _ in 0..<2 { try await runJobs(after: .seconds(2)) }
         return try await get(uri + "/statement-mailings").json["items"].array?.first?["sent"].int.map { Int($0) }
     }

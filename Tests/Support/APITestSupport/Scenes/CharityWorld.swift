@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -38,7 +39,7 @@ struct CharityWorld {
             let roofs = #"{"name": "Roofs", "currency": "USD", "organizationId": "\#(world.organization)"}"#
             world.event = try await world.create("/v1/events", roofs)
             try await script(world)
-            #expect(try await Verification(server.platform.services.database).run().breaches.map(\.detail) == [])
+            try await expectEqual(Verification(server.platform.services.database).run().breaches.map(\.detail), [])
         }
     }
 

@@ -4,6 +4,7 @@ import HTTPTypes
 import HummingbirdTesting
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -51,7 +52,7 @@ struct ConsentScene: Sendable {
         try await server.test(setup) { client async throws in
             var scene = try await ConsentScene(DispatchAPI(server, client), outbox)
             try await script(&scene)
-            #expect(try await Verification(server.platform.services.database).run().breaches.map(\.detail) == [])
+            try await expectEqual(Verification(server.platform.services.database).run().breaches.map(\.detail), [])
         }
     }
 
@@ -140,10 +141,12 @@ struct ConsentScene: Sendable {
         let browser = try await browser("mia")
         let form = try await browser.open("/dispatch/\(self["organization"])/helpers/new").form()
         let page = try await browser.send(form, ["person": Self.email])
-        #expect(page.status == 200 && !page.html.contains(Self.name) && !page.html.contains(Self.username))
+        #expect(page.status == 200)
+        #expect(!page.html.contains(Self.name))
+        #expect(!page.html.contains(Self.username))
         let (positions, point) = (api.server.platform.positions, GeoPoint(latitude: 47.00095, longitude: 8.00075))
         try positions.report(#require(point), accuracyMeters: 5, at: positions.now, of: #require(UserID(zelda.id)))
-        try #require(try await api.shift(zelda, online: true).status == 200)
+        try await requireComparison(api.shift(zelda, online: true).status, ==, 200)
         let request = #"{"serviceId": "\#(self["service"])", "place": \#(DispatchAPI.place)}"#
         try await create("request", "/v1/dispatch/requests", request)
         _ = try await api.offer(to: zelda)
@@ -191,7 +194,7 @@ struct ConsentScene: Sendable {
                 try #require(response.status == 204, "\(choice): \(response.text)")
             }
         }
-        #expect(try await openKinds() == [])
+        try await expectEqual(openKinds(), [])
         try await api.pass()
     }
 }

@@ -5,6 +5,7 @@ import HummingbirdTesting
 import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
+import TestAssertions
 import Testing
 
 @testable import API
@@ -42,7 +43,7 @@ struct DispatchAPI: Sendable {
         let server = try await TestServer(options, sandbox: sandbox, hasMail: true, outside: outside)
         try await server.test(setup) { client async throws in
             try await script(DispatchAPI(server, client))
-            #expect(try await Verification(server.platform.services.database).run().breaches.map(\.detail) == [])
+            try await expectEqual(Verification(server.platform.services.database).run().breaches.map(\.detail), [])
         }
     }
 
@@ -115,7 +116,7 @@ struct DispatchAPI: Sendable {
         let engaged = try await client.send(.put, "\(organization)/associates/\(user.id)", as: mia, body: body)
         try #require(engaged.status == 200, "\(engaged.text)")
         try move(user, to: meters)
-        try #require(try await shift(user, online: true).status == 200)
+        try await requireComparison(shift(user, online: true).status, ==, 200)
     }
 
     @discardableResult
@@ -164,7 +165,7 @@ struct DispatchAPI: Sendable {
 
     func start(_ order: String) async throws {
         try await post(order + "/arrive", as: alan, "{}")
-        try #require(try await post(order + "/start", as: alan, code(of: order)).status == 200)
+        try await requireComparison(post(order + "/start", as: alan, code(of: order)).status, ==, 200)
     }
 
     /// Returns the path of an order on which Alan has worked for so many minutes, and which is now to be paid.

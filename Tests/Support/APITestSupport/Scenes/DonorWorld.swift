@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -42,7 +43,7 @@ struct DonorWorld {
             )
             world.event = try await world.cause()
             try await script(world)
-            #expect(try await Verification(Database(server.backend)).run().breaches == [])
+            try await expectEqual(Verification(Database(server.backend)).run().breaches, [])
         }
     }
 

@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -28,7 +29,7 @@ struct GiftAidScene {
             try await world.choose(country: "GB")
             let cause = #"{"name": "Boats", "currency": "GBP", "organizationId": "\#(world.organization)"}"#
             try await script(Self(world: world, sandbox: sandbox, event: world.create("/v1/events", cause)), world)
-            #expect(try await world.client.send(.get, "/v1/jobs?status=dead").json["items"].array == [])
+            try await expectEqual(world.client.send(.get, "/v1/jobs?status=dead").json["items"].array, [])
         }
     }
 
@@ -84,12 +85,12 @@ struct GiftAidScene {
         )
         let headers: HTTPFields = [.authorization: "Bearer " + token, .idempotencyKey: "gift"]
         let body = Self.cardGift(amount, to: event, more)
-        try #require(try await world.client.send(.post, "/v1/donations", headers, body: body).status == 201)
+        try await requireComparison(world.client.send(.post, "/v1/donations", headers, body: body).status, ==, 201)
         try await world.runJobs(after: .seconds(1))
     }
 
     func erase(_ user: TestUser) async throws {
-        try #require(try await world.client.send(.delete, "/v1/users/\(user.id)").status == 204)
+        try await requireComparison(world.client.send(.delete, "/v1/users/\(user.id)").status, ==, 204)
         try await world.runJobs()
     }
 
@@ -128,7 +129,11 @@ struct GiftAidScene {
     }
 
     func deleteContact(_ id: String) async throws {
-        try #require(try await world.client.send(.delete, world.uri + "/contacts/\(id)", as: world.owner).status == 204)
+        try await requireComparison(
+            world.client.send(.delete, world.uri + "/contacts/\(id)", as: world.owner).status,
+            ==,
+            204
+        )
     }
 
     func refund(_ amount: Int, of donation: String) async throws {

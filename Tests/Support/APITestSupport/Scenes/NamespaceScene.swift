@@ -1,5 +1,6 @@
 import HTTPTypes
 import HummingbirdTesting
+import TestAssertions
 import Testing
 
 /// A server with the namespaces `shop` and `other`.
@@ -19,7 +20,7 @@ struct NamespaceScene: Sendable {
         let server = try await TestServer()
         try await server.test(setup) { client in
             for name in ["shop", "other"] {
-                #expect(try await client.send(.post, "/v1/namespaces", body: #"{"name": "\#(name)"}"#).status == 201)
+                try await expectEqual(client.send(.post, "/v1/namespaces", body: #"{"name": "\#(name)"}"#).status, 201)
             }
             try await script(NamespaceScene(server: server, client: client))
         }
@@ -38,7 +39,7 @@ struct NamespaceScene: Sendable {
     }
 
     func revoke(_ key: Key) async throws {
-        #expect(try await client.send(.delete, "/v1/api-keys/\(key.id)").status == 204)
+        try await expectEqual(client.send(.delete, "/v1/api-keys/\(key.id)").status, 204)
         try await server.readRevocations()
     }
 

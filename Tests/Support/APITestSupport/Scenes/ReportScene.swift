@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APIKit
@@ -25,7 +26,7 @@ extension TestServer.Client {
         let gift =
             #"{"allocations": [{"eventId": "\#(event)", "amount": 1250}], "currency": "USD", "#
             + #""source": {"type": "wallet"}, "message": "<b>Grüße</b>"}"#
-        #expect(try await send(.post, "/v1/donations", headers, body: gift).status == 201)
+        try await expectEqual(send(.post, "/v1/donations", headers, body: gift).status, 201)
         return event
     }
 }

@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
+import TestAssertions
 import Testing
 
 @testable import API
@@ -132,7 +133,7 @@ struct Site: Sendable {
     func browser(_ username: String, _ password: String) async throws -> Browser {
         let browser = Browser(client.client)
         let form = try await browser.open("/sign-in").form()
-        #expect(try await browser.send(form, ["username": username, "password": password]).status == 200)
+        try await expectEqual(browser.send(form, ["username": username, "password": password]).status, 200)
         return browser
     }
 

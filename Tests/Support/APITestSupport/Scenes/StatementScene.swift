@@ -29,7 +29,8 @@ struct StatementScene {
             let path = "/v1/organizations/\(organization)"
             let saved = try await site.client.send(.put, path + "/profile", as: site.olga, body: CharityWorld.profile)
             let approval = try await site.admin(path + "/approve")
-            try #require(saved.status < 300 && approval < 300, "\(saved.text)")
+            try #require(saved.status < 300, "\(saved.text)")
+            try #require(approval < 300, "\(saved.text)")
             let roofs = #"{"name": "Roofs", "currency": "USD", "organizationId": "\#(organization)"}"#
             let scene = StatementScene(
                 site: site,

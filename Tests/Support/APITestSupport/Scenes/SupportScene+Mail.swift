@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import HTTPTypes
 import MailParsing
+import TestAssertions
 import Testing
 
 @testable import API
@@ -82,7 +83,11 @@ extension SupportScene {
     func confirmAddress(of user: TestUser) async throws {
         let text = try await lastMail(to: user.username + "@example.org").text
         let token = try #require(text.firstMatch(of: /(?:token|code)=(\S+)/)).1
-        #expect(try await post("/v1/users/me/email/confirm", as: user, #"{"token": "\#(token)"}"#).status < 300)
+        try await expectComparison(
+            post("/v1/users/me/email/confirm", as: user, #"{"token": "\#(token)"}"#).status,
+            <,
+            300
+        )
     }
 
     func browser(of user: TestUser) async throws -> Browser {

@@ -4,6 +4,7 @@ import HTTPTypes
 import HummingbirdTesting
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -41,7 +42,7 @@ struct SupportScene: Sendable {
                 hana: try await agent("hana", client)
             )
             try await script(scene)
-            #expect(try await Verification(server.platform.services.database).run().breaches.map(\.detail) == [])
+            try await expectEqual(Verification(server.platform.services.database).run().breaches.map(\.detail), [])
         }
     }
 
@@ -49,7 +50,7 @@ struct SupportScene: Sendable {
         let id = try #require(try await client.signUp(name).json["id"].string)
         let tag = try await client.send(.get, "/v1/users/\(id)").headers[.eTag] ?? ""
         let body = #"{"roles": ["donor", "agent"]}"#
-        #expect(try await client.send(.put, "/v1/users/\(id)/roles", [.ifMatch: tag], body: body).status == 200)
+        try await expectEqual(client.send(.put, "/v1/users/\(id)/roles", [.ifMatch: tag], body: body).status, 200)
         return try await client.again(name, id: id)
     }
 
@@ -75,7 +76,7 @@ struct SupportScene: Sendable {
     }
 
     func note(_ text: String, in path: String, as user: TestUser, _ members: String = "") async throws {
-        #expect(try await say(text, in: path, as: user, #", "internal": true"# + members).status == 201)
+        try await expectEqual(say(text, in: path, as: user, #", "internal": true"# + members).status, 201)
     }
 
     @discardableResult
