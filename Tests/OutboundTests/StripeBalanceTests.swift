@@ -57,7 +57,7 @@ import Testing
             let refunds = try await server.gateway.refunds(ofIntent: intent, timeout: Self.timeout).get()
             #expect(refunds.map(\.refund) == [RefundID(9), nil])
             #expect(refunds.map(\.ledger) == ["L1", nil])
-            #expect(refunds.map(\.money?.amount) == [1_000, 3_000])
+            try #require(refunds.map(\.money?.amount) == [1_000, 3_000])
             #expect(refunds[0].failureCode == "expired_or_canceled_card")
             let dispute = try await server.gateway.fetchDispute(id, timeout: Self.timeout).get()
             #expect(dispute.isLost)

@@ -176,7 +176,7 @@ extension TestServer.Client {
             // Another account, even with a tag, shares the limit. It gets its link, without the sender's words.
             _ = try await client.signedUp("trudy", email: "stranger+2@example.org")
             let second = try await site.mails(to: "stranger+2@example.org")
-            #expect(second.map(\.kind) == ["confirm-email"])
+            try #require(second.map(\.kind) == ["confirm-email"])
             #expect(!second[0].text.contains("Buy now"))
 
             let topUp = #"{"amount": 10, "currency": "USD", "source": "tok_ok"}"#

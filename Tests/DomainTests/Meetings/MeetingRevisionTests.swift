@@ -73,7 +73,7 @@ import Testing
             try await expectEqual(world.starts(of: later.id), ["03-09T17:30", "03-16T17:30x", "03-23T17:30"])
             try await expectEqual(Self.agenda(on: "2027-03-23T18:30", of: later.id, world), "Budget")
             let attendees = try await world.attendees(of: later.id)
-            #expect(attendees.map(\.answer) == [.accepted, .invited])
+            try #require(attendees.map(\.answer) == [.accepted, .invited])
             #expect(attendees[0].isOutdated(in: later))
             let shortened = MeetingFact.Change.shortened(from: World.local("2027-03-09T18:00"), isContinued: true)
             try await expectEqual(world.facts(), [.invited([ids[0], ids[1]]), shortened])
