@@ -55,13 +55,9 @@ struct AppliedContents: PartitionContents {
         var entries: [StoredEntry?] = []
         entries.reserveCapacity(keys.count)
         var (returnedBytes, storedBytes) = (0, 0)
-        if isLoopBudgetSpent { return .entries([]) }
-        defer { loop?.transactions.bytesReadInTick += storedBytes }
         do throws(StateMachineError) {
             for key in keys where returnedBytes < WireLimits.readBytes && storedBytes < ReadBudget.loopBytes {
-                let entry = try cacheOnly { () throws(StateMachineError) in
-                    try machine.lookUp(key, at: timestamp, valueBytes: valueBytes)
-                }
+                let entry = try lookUp(key, at: timestamp, valueBytes: valueBytes)
                 entries.append(entry)
                 returnedBytes += entry?.sizeBytes ?? 0
                 storedBytes += entry?.storedBytes ?? 0
@@ -70,6 +66,18 @@ struct AppliedContents: PartitionContents {
             guard error.isCacheMiss else { return response(to: error) }
         }
         return .entries(entries)
+    }
+
+    /// Reads a key from the caches. Once the tick's budget is spent, a large value counts as a miss.
+    func lookUp(_ key: [UInt8], at timestamp: Timestamp?, valueBytes: Int?) throws(StateMachineError) -> StoredEntry? {
+        let entry = try cacheOnly { () throws(StateMachineError) -> StoredEntry? in
+            guard isLoopBudgetSpent else { return try machine.lookUp(key, at: timestamp, valueBytes: valueBytes) }
+            let entry = try machine.entry(of: key, at: timestamp ?? .max, valueBytes: ReadBudget.smallValueBytes)
+            guard entry?.omittedBytes ?? 0 == 0 else { throw StateMachineError.engine(.notCached) }
+            return entry?.truncated(to: valueBytes)
+        }
+        loop?.transactions.bytesReadInTick += entry?.storedBytes ?? 0
+        return entry
     }
 
     func scan(_ range: KeyRange, at timestamp: Timestamp, limit: ScanLimit) -> PartitionResponse {
@@ -83,7 +91,9 @@ struct AppliedContents: PartitionContents {
             let page = try cacheOnly { () throws(StateMachineError) in
                 try machine.entries(in: range, at: timestamp, limit: limit.forOneResponse, budget: budget ?? .unlimited)
             }
-            loop?.transactions.bytesReadInTick += page.entries.reduce(0) { $0 + $1.key.count + $1.entry.storedBytes }
+            // A count loads the values too.
+            let counted = min(page.counted.valueBytes, ReadBudget.loopBytes)
+            loop?.transactions.bytesReadInTick += page.entries.reduce(counted) { $0 + $1.entry.storedBytes }
             return .page(page)
         } catch {
             return response(to: error)

@@ -17,6 +17,8 @@ struct ReadBudget {
     /// What all reads together take on the loop between two ticks. The others go to the read pool, because a burst of
     /// large ones would delay the heartbeats until the followers elect another leader.
     static let loopBytesPerTick = 8 << 20
+    /// A key with such a value is read on the loop regardless.
+    static let smallValueBytes = 4 << 10
 
     /// Returns the budget of a scan on the store loop.
     ///

@@ -11,9 +11,9 @@ internal import NIOPosix
 ///                    └─ perform ──▶ worker ── completion ──▶ inbox
 ///
 /// Each round runs the actions from other threads, then due timers, then the actions that the loop itself deferred. So
-/// a deferred action sees, and can batch, everything that arrived in the meantime. Timers that become due during a
-/// round wait for the next one, so a tick that overruns its interval cannot starve other work. Conversely, a long batch
-/// from other threads takes several rounds, so that heartbeats are sent and received meanwhile.
+/// a deferred action can batch what arrived in the meantime. A timer that becomes due while others run waits for the
+/// next round, so a tick that overruns its interval cannot starve other work. Conversely, a long batch from other
+/// threads takes several rounds, so that heartbeats are sent and received meanwhile.
 ///
 /// Peer messages are sent and received on this same thread (``eventLoop``), because waking another thread would cost
 /// more than processing most of them. Regardless of load, connections are polled every few rounds, and after each
@@ -43,7 +43,7 @@ public final class LoopThread: LoopExecutor, ConcurrentReadExecutor, Sendable {
     let eventLoop: any EventLoop
     private let group: MultiThreadedEventLoopGroup
     private let inbox = Monitor(Inbox())
-    private let local = LocalQueue()
+    private let local: LocalQueue
     private let workers: [LoopWorker: WorkerThreads]
     private let readers: WorkerThreads
     private let counters: NodeCounters
@@ -53,7 +53,10 @@ public final class LoopThread: LoopExecutor, ConcurrentReadExecutor, Sendable {
     /// - Parameter name: The name of the loop's thread, at most 15 bytes.
     public convenience init(name: String = "loop") { self.init(name: name, counters: NodeCounters()) }
 
-    init(name: String, counters: NodeCounters) {
+    /// - Parameter inboxTime: The time in a round for actions from other threads. Missed ticks are not made up, so it
+    ///   should not exceed one.
+    init(name: String, counters: NodeCounters, inboxTime: Duration = .milliseconds(10)) {
+        local = LocalQueue(inboxNanoseconds: UInt64(inboxTime.nanoseconds))
         group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         eventLoop = group.next()
         self.counters = counters
@@ -238,8 +241,6 @@ public final class LoopThread: LoopExecutor, ConcurrentReadExecutor, Sendable {
     private static let pause = TimeAmount.microseconds(10)
     private static let secondPause = TimeAmount.microseconds(50)
     private static let longRoundNanoseconds: UInt64 = 2_000_000
-    /// The time in a round for actions from other threads: about a heartbeat interval.
-    private static let maxInboxNanoseconds: UInt64 = 50_000_000
 
     // MARK: Timers
 
@@ -276,6 +277,9 @@ public final class LoopThread: LoopExecutor, ConcurrentReadExecutor, Sendable {
         private var spare: [Action] = []
         private var timers = Heap<Timer>()
         private var lastTimer: UInt64 = 0
+        private let inboxNanoseconds: UInt64
+
+        init(inboxNanoseconds: UInt64) { self.inboxNanoseconds = inboxNanoseconds }
 
         var nextDeadline: UInt64? { timers.min?.deadline }
 
@@ -286,12 +290,14 @@ public final class LoopThread: LoopExecutor, ConcurrentReadExecutor, Sendable {
 
         /// Runs inbox actions, then due timers, then deferred actions. Anything that the last of these defer runs in
         /// the next round.
-        func run(at now: UInt64) {
+        func run(at start: UInt64) {
+            var now = start
             var count = 0
             for action in arrived {
                 action.run()
                 count += 1
-                if count % 4 == 0, monotonicNanoseconds() - now >= LoopThread.maxInboxNanoseconds { break }
+                now = monotonicNanoseconds()
+                if now - start >= inboxNanoseconds { break }
             }
             arrived.removeFirst(count)
             while let next = timers.min, next.deadline <= now { timers.removeMin().action() }

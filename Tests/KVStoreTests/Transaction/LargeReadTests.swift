@@ -107,6 +107,23 @@ import Testing
         cluster.end()
     }
 
+    @Test func onlySmallValuesAreReadOnALoopThatHasSpentItsBudget() throws {
+        try write { $0 == 0 ? [7] : Self.value($0) }
+        let (cluster, moment) = (started.cluster, try started.timestamp())
+        let home = try #require(cluster.loop(1).routing.partition(of: Self.keys[0]))
+        let leader = cluster.loop(try #require(cluster.loop(1).store.leader(of: home)).rawValue)
+        let contents = try #require(leader.transactions.contents(of: home))
+        let count = ScanLimit.counting
+        for _ in 0..<2 { _ = contents.scan(KeyRange(Self.keys[0], Self.keys[5]), at: moment, limit: count) }
+        for timestamp in [moment, nil] {
+            guard case .entries(let entries) = contents.read(Self.keys, at: timestamp, valueBytes: nil) else {
+                throw StateMachineError.engine(.notCached)
+            }
+            #expect(entries.map { $0?.content } == [.bytes([7])])
+        }
+        cluster.end()
+    }
+
     /// The limit applies to the returned versions, not to the keys' current values.
     @Test func aHistoricalPageHasTheSameSizeLimitAsACurrentOne() throws {
         try write(Self.value)

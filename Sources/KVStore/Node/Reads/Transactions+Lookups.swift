@@ -77,12 +77,11 @@ extension Transactions {
         var missed = [lookups.entries.count]
         lookups.entries.append(nil)
         var bytes = lookups.storedBytes
+        let contents = AppliedContents(machine: lookups.read.machine, loop: loop)
         for key in lookups.keys[lookups.entries.count...] where missed.count < loop.readPool.share {
             do {
                 guard bytes < ReadBudget.loopBytes else { throw EngineError.notCached }
-                let entry = try loop.store.cacheOnly {
-                    try lookups.read.machine.lookUp(key, at: lookups.timestamp, valueBytes: lookups.valueBytes)
-                }
+                let entry = try contents.lookUp(key, at: lookups.timestamp, valueBytes: lookups.valueBytes)
                 bytes += entry?.storedBytes ?? 0
                 lookups.entries.append(entry)
             } catch {
