@@ -105,7 +105,7 @@ def greedy(cluster, neighbour, give, request):
     wait_for(lambda: not any(map(app.metric, ["waiters", "connections", "held_bytes"])), "the shares are returned", 45)
     for node in cluster:
         memory.expect_peak_below(node, MAX_NODE_BYTES)
-        metrics = cluster.operator.send("GET", "/metrics", node=node).expect().text
+        metrics = cluster.operator.send("GET", "/metrics", node=node.id).expect().text
         pause = re.search(r"^gala_loop_longest_pause_seconds (\S+)", metrics, re.MULTILINE)[1]
         say(f"its loop has paused for at most {float(pause):.2f} s")
 
