@@ -440,9 +440,9 @@ enum Build: String {
     /// waits for the store or for another server.
     static let coldModules: Set = [
         "APIAccounts", "APIBooks", "APIConsole", "APIDispatch", "APIDocumentation", "APIOffice", "APIOrganizers",
-        "APITestSupport", "APITickets", "DomainCharities", "DomainCommitments", "DomainDonors", "DomainMeetings",
-        "DomainPayments", "DomainSimulation", "DomainSupport", "GalaCertificates", "GalaServer", "GalactlKit",
-        "Outbound", "RaftScripts", "SimulationTestSupport", "TestAssertions",
+        "APITestSupport", "APITickets", "DomainCharities", "DomainCommitments", "DomainMeetings", "DomainPayments",
+        "DomainSimulation", "DomainSupport", "GalaCertificates", "GalaServer", "GalactlKit", "Outbound", "RaftScripts",
+        "SimulationTestSupport", "TestAssertions",
     ]
 
     /// All other modules are optimized for size.
