@@ -14,10 +14,10 @@ struct ReadBudget {
     static let unlimited = ReadBudget(rows: .max)
     static let readerThread = ReadBudget(rows: 250_000, bytes: 256 << 20)
     static let loopBytes = 4 << 20
-    /// What all reads together take on the loop between two ticks. The others go to the read pool, because a burst of
-    /// large ones would delay the heartbeats until the followers elect another leader.
+    /// The bytes that the store loop reads per tick before it offloads reads to the read pool. Without this limit, a
+    /// burst of large reads delays heartbeats beyond the election timeout.
     static let loopBytesPerTick = 8 << 20
-    /// A key with such a value is read on the loop regardless.
+    /// Point reads of values up to this size are never offloaded, so that counter reads are not retried.
     static let smallValueBytes = 4 << 10
 
     /// Returns the budget of a scan on the store loop.

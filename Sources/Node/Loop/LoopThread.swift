@@ -11,9 +11,9 @@ internal import NIOPosix
 ///                    └─ perform ──▶ worker ── completion ──▶ inbox
 ///
 /// Each round runs the actions from other threads, then due timers, then the actions that the loop itself deferred. So
-/// a deferred action can batch what arrived in the meantime. A timer that becomes due while others run waits for the
-/// next round, so a tick that overruns its interval cannot starve other work. Conversely, a long batch from other
-/// threads takes several rounds, so that heartbeats are sent and received meanwhile.
+/// a deferred action can batch the round's requests. A timer that expires during timer callbacks fires in the next
+/// round, so a tick that overruns its interval cannot starve other work. The inbox has a time slice in each round, so
+/// a backlog cannot starve heartbeats.
 ///
 /// Peer messages are sent and received on this same thread (``eventLoop``), because waking another thread would cost
 /// more than processing most of them. Regardless of load, connections are polled every few rounds, and after each
@@ -53,8 +53,8 @@ public final class LoopThread: LoopExecutor, ConcurrentReadExecutor, Sendable {
     /// - Parameter name: The name of the loop's thread, at most 15 bytes.
     public convenience init(name: String = "loop") { self.init(name: name, counters: NodeCounters()) }
 
-    /// - Parameter inboxTime: The time in a round for actions from other threads. Missed ticks are not made up, so it
-    ///   should not exceed one.
+    /// - Parameter inboxTime: The inbox's time slice in each round. It should not exceed the tick interval, because
+    ///   missed ticks are skipped.
     init(name: String, counters: NodeCounters, inboxTime: Duration = .milliseconds(10)) {
         local = LocalQueue(inboxNanoseconds: UInt64(inboxTime.nanoseconds))
         group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
