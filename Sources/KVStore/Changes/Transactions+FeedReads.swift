@@ -1,6 +1,7 @@
 internal import Raft
 
-/// Reads the rows for the change feed's responses. After a miss, the pool warms them and the loop reads them again.
+/// Reads the rows for the change feed's responses. After a miss, or once the tick's read budget is spent, the pool
+/// warms them, and the loop reads them in a separate action.
 extension Transactions {
     func respondWithPage(
         of list: ChangeList,
@@ -9,8 +10,11 @@ extension Transactions {
         _ machine: StateMachine,
         reply: @escaping (PartitionResponse) -> Void
     ) {
-        respond(to: request, own, machine, reply: reply) { () throws(StateMachineError) in
-            .changes(try machine.page(of: list, for: request))
+        respond(to: request, own, machine, defers: isReadBudgetSpent && !list.writes.isEmpty, reply: reply) {
+            [unowned self] () throws(StateMachineError) in
+            let page = try machine.page(of: list, for: request)
+            bytesReadInTick += page.entries.reduce(0) { $0 + $1.key.count + ($1.entry?.storedBytes ?? 0) }
+            return .changes(page)
         } warming: { [reader = machine.reader] in
             let limit = request.from == nil ? request.limit.entries : .max
             let page = request.includesEveryWrite ? list.everyWrite(limit: limit) : list.page(limit: limit)
@@ -47,11 +51,12 @@ extension Transactions {
         to request: ChangesRequest,
         _ own: ServedPartition,
         _ machine: StateMachine,
+        defers: Bool = false,
         reply: @escaping (PartitionResponse) -> Void,
         reading read: @escaping () throws(StateMachineError) -> PartitionResponse,
         warming reads: () -> [() throws -> Void]
     ) {
-        if let response = try? loop.store.cacheOnly(read) { return reply(response) }
+        if !defers, let response = try? loop.store.cacheOnly(read) { return reply(response) }
         let lane = ReadLane(ReadTenant(key: request.range.lower), .short)
         guard loop.readPool.hasCapacity(in: lane) else { return reply(.overloaded) }
         let epoch = machine.facts.epoch

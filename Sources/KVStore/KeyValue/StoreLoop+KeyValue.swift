@@ -157,7 +157,8 @@ extension StoreLoop {
 
     // MARK: Stale reads
 
-    /// Reads the local replicas, after warming them if a cache-only read fails. `read` returns nil if one is missing.
+    /// Reads the local replicas, after warming them if a cache-only read fails or the tick's read budget is spent.
+    /// `read` returns nil if one is missing.
     private func readLocally<Value>(
         _ range: KeyRange,
         reply: @escaping (Result<Value, KeyValueError>) -> Void,
@@ -165,8 +166,10 @@ extension StoreLoop {
         warming warm: @escaping (PartitionReader, KeyRange) throws -> Void,
         otherwise readAtLeader: @escaping () -> Void
     ) {
-        guard let cached = store.cacheOnly(read) else { return readAtLeader() }
-        guard case .failure(.unreadable) = cached else { return reply(cached) }
+        if !transactions.isReadBudgetSpent {
+            guard let cached = store.cacheOnly(read) else { return readAtLeader() }
+            guard case .failure(.unreadable) = cached else { return reply(cached) }
+        }
         let lane = ReadLane(.site, .short)
         guard readPool.hasCapacity(in: lane) else { return reply(.failure(.overloaded)) }
         let parts = (routing.descriptors(of: range) ?? []).compactMap { descriptor, part in
@@ -183,7 +186,9 @@ extension StoreLoop {
         guard let reader = store.reader(of: partition), store.machine(of: partition)?.facts.owns(stored) == true
         else { return nil }
         do throws(StateMachineError) {
-            return .success(try reader.latest(of: stored).map { VersionedValue($0) })
+            let entry = try reader.latest(of: stored)
+            transactions.bytesReadInTick += entry?.storedBytes ?? 0
+            return .success(entry.map { VersionedValue($0) })
         } catch {
             readFailed(error, of: partition)
             return .failure(.unreadable("\(error)"))
@@ -195,6 +200,7 @@ extension StoreLoop {
         guard let parts = routing.descriptors(of: range) else { return .failure(.noLeader) }
         var entries: [EntryPage.Entry] = []
         var bytes = 0
+        defer { transactions.bytesReadInTick += bytes }
         var currentPartition = Self.metaPartition
         do throws(StateMachineError) {
             for (descriptor, part) in parts {

@@ -13,7 +13,7 @@ struct AppliedContents: PartitionContents {
 
     private var cacheOnly: CacheOnlyScope { loop?.store.cacheOnly ?? .unrestricted }
 
-    private var isLoopBudgetSpent: Bool { loop?.transactions.bytesReadInTick ?? 0 >= ReadBudget.loopBytesPerTick }
+    private var isLoopBudgetSpent: Bool { loop?.transactions.isReadBudgetSpent ?? false }
 
     /// See ``StateMachine/vacancy(of:)``. It is also nil if that would take the disk.
     func vacancy(of draft: DraftParts) -> LogIndex? { cacheOnly { machine.vacancy(of: draft) } }
@@ -83,17 +83,17 @@ struct AppliedContents: PartitionContents {
     func scan(_ range: KeyRange, at timestamp: Timestamp, limit: ScanLimit) -> PartitionResponse {
         guard machine.facts.owns(range) else { return .outcome(.wrongPartition(epoch: epoch)) }
         do throws(StateMachineError) {
-            let budget = loop.map { ReadBudget.loop(for: limit, maxEntries: $0.options.transactions.loopScanEntries) }
+            let maxEntries = loop?.options.transactions.loopScanEntries
+            let budget = maxEntries.map { ReadBudget.loop(for: limit, maxEntries: $0) } ?? .unlimited
             if isLoopBudgetSpent {
                 try PartitionReader.check(range, limit)
                 return .page(.deferred(range, limit))
             }
             let page = try cacheOnly { () throws(StateMachineError) in
-                try machine.entries(in: range, at: timestamp, limit: limit.forOneResponse, budget: budget ?? .unlimited)
+                try machine.entries(in: range, at: timestamp, limit: limit.forOneResponse, budget: budget) { bytes in
+                    loop?.transactions.bytesReadInTick += bytes
+                }
             }
-            // A count loads the values too.
-            let counted = min(page.counted.valueBytes, ReadBudget.loopBytes)
-            loop?.transactions.bytesReadInTick += page.entries.reduce(counted) { $0 + $1.entry.storedBytes }
             return .page(page)
         } catch {
             return response(to: error)

@@ -28,7 +28,7 @@ struct RangeWalk {
     let timestamp: Timestamp
     private let range: KeyRange
     private let isReversed: Bool
-    private var budget: ReadBudget
+    private(set) var budget: ReadBudget
     /// The gaps that overlap the range.
     var known: ArraySlice<Gap> = []
     /// The writes after the timestamp. Without them, a gap with later deletions has to be walked.

@@ -1,20 +1,24 @@
 /// Scans that use and maintain the caches of empty and deleted ranges. They run on the state machine's thread.
 extension StateMachine {
     /// Like ``PartitionReader/entries(in:at:limit:)``. The page says whether the budget has interrupted it.
+    ///
+    /// - Parameter charge: Receives the bytes that were read. A count also loads the values.
     func entries(
         in range: KeyRange,
         at timestamp: Timestamp,
         limit: ScanLimit,
-        budget: ReadBudget = .unlimited
+        budget: ReadBudget = .unlimited,
+        charge: (Int) -> Void = { _ in }
     ) throws(StateMachineError) -> EntryPage {
         try PartitionReader.check(range, limit)
         var walk = try walk(over: range, at: timestamp, isReversed: limit.isReversed, budget: budget)
         if emptyRanges.covers(range) { return EntryPage(entries: [], next: nil) }
-        if limit.onlyCounts, let page = try derivedCount(of: range, at: timestamp, limit: limit) { return page }
+        if limit.onlyCounts, let page = try derivedCount(of: range, at: timestamp, limit: limit, charge) { return page }
         walk.stopsAtMiss = true
         var page: EntryPage
         do { page = try walk.page(of: engine, limit: limit) } catch { throw StateMachineError(error) }
         page.interruption = walk.interruption
+        charge(page.entries.reduce(budget.bytes - walk.budget.bytes) { $0 + $1.key.count })
         if limit.onlyCounts { recentCounts.note(page, of: range, at: timestamp) }
         updateEmptyRanges { cache in
             if !walk.hasSeenRows, walk.found.isEmpty, page.next == nil { cache.insert(range) }
@@ -27,10 +31,15 @@ extension StateMachine {
     private func derivedCount(
         of range: KeyRange,
         at timestamp: Timestamp,
-        limit: ScanLimit
+        limit: ScanLimit,
+        _ charge: (Int) -> Void
     ) throws(StateMachineError) -> EntryPage? {
         do {
-            let page = try recount(range, at: timestamp)?.page { try entry(of: $0, at: $1, valueBytes: 0) }
+            let page = try recount(range, at: timestamp)?.page {
+                let changed = try entry(of: $0, at: $1, valueBytes: 0)
+                charge(changed?.storedBytes ?? 0)
+                return changed
+            }
             if let page { recentCounts.note(page, of: range, at: timestamp) }
             return page
         } catch {

@@ -79,8 +79,11 @@ import Testing
         started.cluster.end()
     }
 
+    enum ReadKind: CaseIterable { case point, scan, changes, stalePoint, staleScan }
+
     /// A loop that served them all at once would send no heartbeats meanwhile.
-    @Test(arguments: [false, true]) func aBurstOfLargeReadsIsSpreadOverTime(scans: Bool) throws {
+    @Test(arguments: ReadKind.allCases) func aBurstOfLargeReadsIsSpreadOverTime(kind: ReadKind) throws {
+        let before = try started.timestamp()
         try write(Self.value)
         let moment = try started.timestamp()
         let (cluster, key, count) = (started.cluster, Self.keys[1], 40)
@@ -91,12 +94,23 @@ import Testing
             arrivals.append(cluster.nanoseconds)
         }
         for number in 0..<count {
-            if scans {
+            switch kind {
+            case .scan:
                 let limit = ScanLimit(entries: 1, valueBytes: nil, isReversed: number % 2 == 0)
                 loop.scan(KeyRange(key, key + [0]), at: moment, limit: limit, patience: .seconds(5)) {
                     receive(try? $0.get().entries.first?.entry.content)
                 }
-            } else {
+            case .changes:
+                loop.changes(in: [KeyRange(key, key + [0])], after: before, limit: 1, wait: .zero) {
+                    receive(try? $0.get().entries.first?.entry?.content)
+                }
+            case .stalePoint:
+                loop.value(of: Array("large/1".utf8), .stale) { receive(try? $0.get().map { .bytes($0.bytes) }) }
+            case .staleScan:
+                loop.page(prefix: Array("large/1".utf8), from: nil, at: nil, limit: 1, .stale) {
+                    receive(try? $0.get().entries.first.map { .bytes($0.value.bytes) })
+                }
+            case .point:
                 loop.entries(of: [key], at: moment, patience: .seconds(5)) { receive(try? $0.get()[0]?.content) }
             }
         }

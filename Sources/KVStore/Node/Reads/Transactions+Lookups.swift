@@ -80,7 +80,7 @@ extension Transactions {
         let contents = AppliedContents(machine: lookups.read.machine, loop: loop)
         for key in lookups.keys[lookups.entries.count...] where missed.count < loop.readPool.share {
             do {
-                guard bytes < ReadBudget.loopBytes else { throw EngineError.notCached }
+                guard bytes < ReadBudget.loopBytes, !isReadBudgetSpent else { throw EngineError.notCached }
                 let entry = try contents.lookUp(key, at: lookups.timestamp, valueBytes: lookups.valueBytes)
                 bytes += entry?.storedBytes ?? 0
                 lookups.entries.append(entry)

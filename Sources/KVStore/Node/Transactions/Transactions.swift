@@ -70,6 +70,7 @@ final class Transactions {
     var retryQueues = RetryQueues()
     /// See ``ReadBudget/loopBytesPerTick``.
     var bytesReadInTick = 0
+    var isReadBudgetSpent: Bool { bytesReadInTick >= ReadBudget.loopBytesPerTick }
 
     struct Alarm: Comparable {
         let tick: Int
