@@ -114,13 +114,14 @@ let systemLibraries: [Target] = [
     .binding("CRocksDB", pkgConfig: "rocksdb", apt: "librocksdb-dev"),
     .binding("CSpawn"),
     .binding("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
-    .target(name: "CChecksum", path: "Sources/Bindings/CChecksum"),
+    // SwiftPM compiles C targets in reverse alphabetical order. With these names, KVStore does not wait for BoringSSL.
+    .target(name: "CStoreChecksum", path: "Sources/Bindings/CStoreChecksum"),
     .target(name: "CRocksChecks", dependencies: ["CRocksDB"], path: "Sources/Bindings/CRocksChecks"),
 ]
 
 let store: [Target] = [
     .module("Raft", [.deque]),
-    .module("KVStore", ["CChecksum", "CLZ4", "CPrefetch", "CRocksChecks", "CRocksDB", "Raft", .deque, .heap]),
+    .module("KVStore", ["CLZ4", "CPrefetch", "CRocksChecks", "CRocksDB", "CStoreChecksum", "Raft", .deque, .heap]),
     .module("GalaCertificates", in: "Sources/Certificates", [.asn1, .crypto, .x509]),
     .module(
         "GalaNode",

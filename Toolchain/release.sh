@@ -19,16 +19,17 @@ mkdir -p "$overlay/bin"
 ln -sfn "$toolchain/lib" "$overlay/lib"
 cmp -s "$here/frontend.sh" "$overlay/bin/swift-frontend" || install "$here/frontend.sh" "$overlay/bin/swift-frontend"
 
-clang=${CC:-$toolchain/bin/clang}
+clang=$(command -v "${CC:-$toolchain/bin/clang}")
 [ -f "$overlay/empty.o" ] || "$clang" -x c -c /dev/null -o "$overlay/empty.o"
 
-# The two copies of BoringSSL include these headers in 500 files. The flags must match those that SwiftPM passes.
-"$clang" -x c++-header -std=c++17 -O2 -fblocks -fPIC -fpch-instantiate-templates \
-    "$here/precompiled.h" -o "$overlay/precompiled.pch"
+ln -sfn "$clang" "$overlay/clang"
+cmp -s "$here/clang.sh" "$overlay/bin/cc" || install "$here/clang.sh" "$overlay/bin/cc"
+# SwiftPM does not track the precompiled headers, so none outlives a build.
+rm -f "$overlay"/*.pch
 
 # SwiftPM plans the whole build again if the environment changes, so it must not see what differs between make's targets.
 unset MAKEFLAGS MAKELEVEL MAKEOVERRIDES MFLAGS
-GALA_BUILD=$runtime PIN_GALA_PACKAGES=1 exec $swift "$command" -c release \
+CC=$overlay/bin/cc GALA_BUILD=$runtime PIN_GALA_PACKAGES=1 exec $swift "$command" -c release \
     -Xswiftc -driver-use-frontend-path -Xswiftc "$overlay/bin/swift-frontend" \
     -Xswiftc -no-emit-module-separately-wmo -Xswiftc -use-ld=lld \
-    -Xcxx -gline-tables-only -Xcxx -include-pch -Xcxx "$overlay/precompiled.pch" "$@"
+    -Xcxx -gline-tables-only "$@"

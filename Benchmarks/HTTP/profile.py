@@ -40,7 +40,7 @@ LAYERS = [
     ("Swift runtime: types, casts, allocation", r"libswiftCore|gala$",
      r"^_*swift_|swift::|getCache|dynamicCast|tryCast|^(destroy|initializeWith\w+|assignWith\w+|outlined \w+)"),
     ("thread-local variables", r"", r"__tls_get_addr|tlsv"),
-    ("checksums and compression", r"", r"crc32c|CChecksum|LZ4|gala_crc"),
+    ("checksums and compression", r"", r"crc32c|CStoreChecksum|LZ4|gala_crc"),
     ("Raft", r"", r"\bRaft\."),
     ("store: log", r"", r"KVStore\.(WriteAheadLog|Batch|Log|Sector|PendingBatches|Catalog|Segment|EntriesRecord|StoredRecord)"),
     ("store: wire format", r"", r"KVStore\.(Frame|MessageBatch|Hello|FieldReader|MessageKind)|appendNumber|appendFixed|in KVStore.*code\("),

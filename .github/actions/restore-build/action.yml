@@ -28,8 +28,6 @@ runs:
         # Several commits can have the same second, so the hash gives the fraction.
         time=$(printf '@%s.%09d' "$(git log -1 --format=%ct)" "0x$(git rev-parse HEAD | cut -c1-7)")
         git ls-files -z | xargs -0 touch --no-create --date="$time" .git/logs/HEAD
-        # The dependencies' C++ files include precompiled.h. The key covers its content.
-        touch --date=2000-01-01T00:00Z Toolchain/*
 
     - name: Describe the cache
       id: describe

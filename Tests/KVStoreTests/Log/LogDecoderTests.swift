@@ -1,4 +1,4 @@
-import CChecksum
+import CStoreChecksum
 import Raft
 import Testing
 

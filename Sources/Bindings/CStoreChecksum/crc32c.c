@@ -1,4 +1,4 @@
-#include "CChecksum.h"
+#include "CStoreChecksum.h"
 #include <pthread.h>
 #include <string.h>
 
